@@ -2,13 +2,12 @@ package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.bytedeco.javacpp.FloatPointer;
-import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.global.opencv_video;
 import org.bytedeco.opencv.opencv_core.Mat;
@@ -49,7 +48,7 @@ final class Alignment {
         try (Mat image = reference.green().mat();
                 Mat found = new Mat()) {
             opencv_imgproc.goodFeaturesToTrack(image, found, MOST_CORNERS, 0.01, SPACING * side);
-            corners = points(found);
+            corners = found.empty() ? new float[0] : PlaneFilter.floats(found);
         }
     }
 
@@ -97,40 +96,29 @@ final class Alignment {
             return Optional.empty();
         }
         float[] moved;
+        Plane lit = frame.green().times(gain(frame.green(), reference.green()));
         try (Mat first = reference.green().mat();
-                Mat second = frame.green()
-                        .times(gain(frame.green(), reference.green()))
-                        .mat();
-                FloatPointer numbers = new FloatPointer(corners);
-                Mat from = new Mat(count, 1, opencv_core.CV_32FC2, numbers);
+                Mat second = lit.mat();
+                Mat from = PlaneFilter.mat(corners, 1, count, 2);
                 Mat to = new Mat();
                 Mat status = new Mat();
                 Mat errors = new Mat()) {
             opencv_video.calcOpticalFlowPyrLK(first, second, from, to, status, errors);
-            moved = points(to);
+            moved = PlaneFilter.floats(to);
         }
         double[] across = new double[count];
         double[] down = new double[count];
         Arrays.setAll(across, i -> moved[2 * i] - corners[2 * i]);
         Arrays.setAll(down, i -> moved[2 * i + 1] - corners[2 * i + 1]);
-        double x = Median.of(across.clone());
-        double y = Median.of(down.clone());
+        double x = Median.of(across);
+        double y = Median.of(down);
         long agreeing = IntStream.range(0, count)
                 .filter(i -> Math.hypot(across[i] - x, down[i] - y) < AGREEMENT)
                 .count();
         double length = Math.hypot(x, y);
-        return agreeing >= Math.max(FEWEST_CORNERS, count / 2) && length > LEAST_SHIFT && length < MOST_SHIFT * side
+        boolean trembles = length > LEAST_SHIFT && length < MOST_SHIFT * side;
+        return trembles && agreeing >= Math.max(FEWEST_CORNERS, count / 2)
                 ? Optional.of(new double[] {x, y})
                 : Optional.empty();
-    }
-
-    private static float[] points(Mat mat) {
-        float[] points = new float[2 * mat.rows()];
-        if (points.length > 0) {
-            try (FloatPointer data = new FloatPointer(mat.data())) {
-                data.get(points);
-            }
-        }
-        return points;
     }
 }

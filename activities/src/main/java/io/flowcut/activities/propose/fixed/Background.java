@@ -17,10 +17,10 @@ record Background(PlanarImage image, List<Blob> resting) {
     /** Pixels around an object that its blurred edge reaches. */
     private static final int EDGE = 2;
 
-    /** @param leastContrast what is known of the objects' contrast, in case the sample shows none that moves */
+    /** @param leastContrast as for {@link Sample#change} */
     static Background of(Sample sample, double leastContrast) {
-        Sample.Change change = sample.change(sample.median());
-        Levels levels = new Levels(Math.max(leastContrast, change.contrast()), change.noise());
+        Sample.Change change = sample.change(sample.median(), leastContrast);
+        Levels levels = change.levels();
         List<Blob> stirring = RestingObjects.stirring(sample, change.activity(), levels);
         PlanarImage image = stirring.isEmpty() ? sample.median() : uncovered(sample, stirring);
         // What lay in a place for most of the time is missing from the darkest or from the lightest values.
@@ -37,7 +37,7 @@ record Background(PlanarImage image, List<Blob> resting) {
             return this;
         }
         Plane mask = Plane.empty(image.size().width(), image.size().height());
-        objects.forEach(object -> object.paint(mask));
+        objects.forEach(object -> object.paint(mask, 1));
         PlanarImage blend = image.inpainted(mask.dilated(EDGE));
         return new Background(
                 image.with(blend, blend.difference(image).above(levels.floor())),
@@ -56,7 +56,7 @@ record Background(PlanarImage image, List<Blob> resting) {
         Plane near = Plane.empty(image.size().width(), image.size().height());
         for (Blob object : objects) {
             Plane own = Plane.empty(near.width(), near.height());
-            object.paint(own);
+            object.paint(own, 1);
             near = near.max(own.dilated(RestingObjects.margin(object.area())));
         }
         PlanarImage ground = image.inpainted(near);

@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import com.google.common.primitives.Shorts;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.BinaryMask;
@@ -13,33 +14,16 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Pixels of a frame with their colours: one object, or several that touch. Not empty, and immutable. */
-final class Blob {
+record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse ellipse) {
     private static final int CHANNELS = PlanarImage.CHANNELS;
 
-    private final short[] columns;
-    private final short[] rows;
-    private final byte[] colours;
-    private final Box box;
-    private final Ellipse ellipse;
-
-    private Blob(short[] columns, short[] rows, byte[] colours) {
-        this.columns = columns;
-        this.rows = rows;
-        this.colours = colours;
-        int left = Integer.MAX_VALUE;
-        int top = Integer.MAX_VALUE;
-        int right = 0;
-        int bottom = 0;
+    private static Blob of(short[] columns, short[] rows, byte[] colours) {
+        Box box = Box.between(Shorts.min(columns), Shorts.min(rows), Shorts.max(columns) + 1, Shorts.max(rows) + 1);
         Ellipse.Moments moments = new Ellipse.Moments();
         for (int i = 0; i < columns.length; i++) {
-            left = Math.min(left, columns[i]);
-            top = Math.min(top, rows[i]);
-            right = Math.max(right, columns[i] + 1);
-            bottom = Math.max(bottom, rows[i] + 1);
             moments.add(columns[i], rows[i], 1);
         }
-        box = Box.between(left, top, right, bottom);
-        ellipse = moments.ellipse();
+        return new Blob(columns, rows, colours, box, moments.ellipse());
     }
 
     /** @param mask covers the box; its pixels lie in the frame */
@@ -57,7 +41,7 @@ final class Blob {
                 colours[CHANNELS * i + channel] = frame.plane(channel).values()[rows[i] * width + columns[i]];
             }
         }
-        return new Blob(columns, rows, colours);
+        return of(columns, rows, colours);
     }
 
     /** Those of its pixels, by their numbers, that pass a test. */
@@ -71,7 +55,7 @@ final class Blob {
             keptRows[i] = rows[kept[i]];
             System.arraycopy(colours, CHANNELS * kept[i], keptColours, CHANNELS * i, CHANNELS);
         }
-        return kept.length == 0 ? Optional.empty() : Optional.of(new Blob(keptColumns, keptRows, keptColours));
+        return kept.length == 0 ? Optional.empty() : Optional.of(of(keptColumns, keptRows, keptColours));
     }
 
     int area() {
@@ -88,14 +72,6 @@ final class Blob {
 
     int colour(int pixel, int channel) {
         return colours[CHANNELS * pixel + channel] & 0xff;
-    }
-
-    Box box() {
-        return box;
-    }
-
-    Ellipse ellipse() {
-        return ellipse;
     }
 
     double[] meanColour() {
@@ -139,20 +115,13 @@ final class Blob {
         return Math.sqrt(least);
     }
 
-    int pixelsIn(Plane mask) {
-        return (int) sum(mask);
-    }
-
+    /** Of a mask, that is the number of its pixels inside. */
     long sum(Plane plane) {
         long sum = 0;
         for (int i = 0; i < area(); i++) {
             sum += plane.at(rows[i] * plane.width() + columns[i]);
         }
         return sum;
-    }
-
-    void paint(Plane mask) {
-        paint(mask, 1);
     }
 
     void paint(Plane plane, int value) {

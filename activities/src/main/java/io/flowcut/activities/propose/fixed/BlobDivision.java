@@ -3,7 +3,9 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.objects.Ellipse;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -40,10 +42,10 @@ final class BlobDivision {
     /** @param ellipse that of the whole body, of which some may be hidden */
     record Part(Blob pixels, Ellipse ellipse) {}
 
-    /** The part of each body, if it gets one. */
-    static List<Optional<Part>> of(Blob blob, List<Body> bodies) {
-        if (bodies.size() == 1) {
-            return List.of(Optional.of(new Part(blob, blob.ellipse())));
+    /** The parts of the bodies that get one, by their places in the list. */
+    static Map<Integer, Part> of(Blob blob, List<Body> bodies) {
+        if (bodies.size() < 2) {
+            return bodies.isEmpty() ? Map.of() : Map.of(0, new Part(blob, blob.ellipse()));
         }
         BlobDivision division = new BlobDivision(blob, bodies);
         for (int round = 0; round < ROUNDS; round++) {
@@ -52,11 +54,12 @@ final class BlobDivision {
         double[] costs = new double[bodies.size()];
         int[] owners = new int[blob.area()];
         Arrays.setAll(owners, pixel -> division.cheapest(pixel, costs));
-        return IntStream.range(0, bodies.size())
-                .mapToObj(body -> blob.part(pixel -> owners[pixel] == body)
+        Map<Integer, Part> parts = new TreeMap<>();
+        IntStream.range(0, bodies.size())
+                .forEach(body -> blob.part(pixel -> owners[pixel] == body)
                         .filter(part -> part.area() >= FEWEST_PIXELS)
-                        .map(part -> new Part(part, division.ellipses[body])))
-                .toList();
+                        .ifPresent(part -> parts.put(body, new Part(part, division.ellipses[body]))));
+        return parts;
     }
 
     /** Cuts a blob across its longer axis into equal parts, for objects that were never seen apart. */
@@ -87,8 +90,7 @@ final class BlobDivision {
             }
             for (int body = 0; body < costs.length; body++) {
                 shares[body] += stride * costs[body] / sum;
-                // Bodies may lie on top of each other. If a pixel counted for only one, they would push each other
-                // aside.
+                // Bodies may overlap. If a pixel counted for only one, they would push each other aside.
                 boolean covered = ellipses[body].distance(blob.x(pixel), blob.y(pixel)) < COVERED;
                 moments[body].add(blob.x(pixel), blob.y(pixel), stride * (covered ? 1 : costs[body] / sum));
             }

@@ -9,8 +9,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 
 /**
  * Says which objects are in each blob, by following them from frame to frame. Each blob goes to the body that is expected nearest. A body
@@ -36,20 +35,8 @@ final class BodyFollower {
 
     private final double usualArea;
     private final int count;
-    private final List<Followed> live = new ArrayList<>();
+    private final List<Fragment> live = new ArrayList<>();
     private final List<Fragment> fragments = new ArrayList<>();
-
-    private static final class Followed {
-        private final Fragment fragment;
-        private Body body;
-        private int seen;
-
-        Followed(Fragment fragment, Body body, int seen) {
-            this.fragment = fragment;
-            this.body = body;
-            this.seen = seen;
-        }
-    }
 
     private BodyFollower(double usualArea, int count) {
         this.usualArea = usualArea;
@@ -75,15 +62,15 @@ final class BodyFollower {
         for (int frame = 0; frame < blobs.size(); frame++) {
             forward.add(frame, blobs.get(frame), later.get(frame));
         }
-        forward.fragments.removeIf(fragment -> fragment.sightings().isEmpty());
+        forward.fragments.removeIf(fragment -> fragment.sightings.isEmpty());
         return forward.fragments;
     }
 
     /** Takes the next frame, with the bodies that the other run found in each blob. Returns those that this one finds. */
     private List<List<Body>> add(int frame, List<Blob> blobs, List<List<Body>> known) {
         live.removeIf(one -> frame - one.seen > PATIENCE);
-        List<Followed> free = new ArrayList<>(live);
-        List<List<Followed>> owners = owners(frame, blobs, free);
+        List<Fragment> free = new ArrayList<>(live);
+        List<List<Fragment>> owners = owners(frame, blobs, free);
         for (int i = 0; i < blobs.size(); i++) {
             if (known.get(i).size() > Math.max(1, owners.get(i).size())) {
                 complete(frame, owners.get(i), known.get(i), free);
@@ -100,8 +87,8 @@ final class BodyFollower {
     }
 
     /** The bodies of each blob, which are taken from the free ones. */
-    private List<List<Followed>> owners(int frame, List<Blob> blobs, List<Followed> free) {
-        List<List<Followed>> owners = new ArrayList<>();
+    private List<List<Fragment>> owners(int frame, List<Blob> blobs, List<Fragment> free) {
+        List<List<Fragment>> owners = new ArrayList<>();
         double[][] costs = new double[blobs.size()][live.size()];
         for (int i = 0; i < blobs.size(); i++) {
             Blob blob = blobs.get(i);
@@ -115,32 +102,34 @@ final class BodyFollower {
                 free.remove(live.get(partners[i]));
             }
         }
-        for (Followed one : List.copyOf(free)) {
-            if (one.seen == frame - 1) {
-                double room = live.size() - free.size() < count ? ROOM_IF_COUNTED : ROOM;
-                IntStream.range(0, blobs.size())
-                        .filter(i -> gap(one.body, blobs.get(i)) < 1 / REACH)
-                        .filter(i -> blobs.get(i).area() > room * (area(owners.get(i)) + area(List.of(one))))
-                        .boxed()
-                        .min(Comparator.comparingDouble(i -> gap(one.body, blobs.get(i))))
-                        .ifPresent(i -> {
-                            owners.get(i).add(one);
-                            free.remove(one);
-                        });
+        for (Fragment one : List.copyOf(free)) {
+            double room = live.size() - free.size() < count ? ROOM_IF_COUNTED : ROOM;
+            int nearest = -1;
+            double least = 1 / REACH;
+            for (int i = 0; one.seen == frame - 1 && i < blobs.size(); i++) {
+                double gap = gap(one.body, blobs.get(i));
+                if (gap < least && blobs.get(i).area() > room * (area(owners.get(i)) + area(List.of(one)))) {
+                    nearest = i;
+                    least = gap;
+                }
+            }
+            if (nearest >= 0) {
+                owners.get(nearest).add(one);
+                free.remove(one);
             }
         }
         return owners;
     }
 
     /** Pieces of one object count as more than they are, so that they do not stay apart when they meet again. */
-    private double area(List<Followed> bodies) {
+    private double area(List<Fragment> bodies) {
         return bodies.stream()
                 .mapToDouble(one -> Math.max(one.body.area(), 0.8 * usualArea))
                 .sum();
     }
 
     /** Below 1 where a blob may be a body's. */
-    private double cost(int frame, Followed one, Blob blob) {
+    private double cost(int frame, Fragment one, Blob blob) {
         double distance = one.body.expected().apart(blob.ellipse()) / reach(one.body);
         double shrinking = Math.max(0, Math.log(one.body.area() / blob.area()));
         return (distance + gap(one.body, blob)) / 2 + 0.2 * shrinking + 0.5 * (frame - 1 - one.seen) / PATIENCE;
@@ -161,24 +150,23 @@ final class BodyFollower {
     private boolean isNew(Blob blob, List<Blob> all) {
         int side = (int) Math.sqrt(usualArea);
         Box around = blob.box().grown(side, side);
-        return blob.area() > NEW * usualArea
-                || all.stream()
-                        .noneMatch(other ->
-                                other.area() > 2 * blob.area() && other.box().meets(around));
+        Predicate<Blob> overshadows =
+                other -> other.area() > 2 * blob.area() && other.box().meets(around);
+        return blob.area() > NEW * usualArea || all.stream().noneMatch(overshadows);
     }
 
     /** Gives a blob an owner for each of the parts that it is known to have: one of its own, a lost neighbour, or a new one. */
-    private void complete(int frame, List<Followed> owners, List<Body> parts, List<Followed> free) {
-        double[][] distances = parts.stream()
-                .map(part -> owners.stream()
-                        .mapToDouble(one -> one.body.expected().apart(part.ellipse()))
-                        .toArray())
-                .toArray(double[][]::new);
+    private void complete(int frame, List<Fragment> owners, List<Body> parts, List<Fragment> free) {
+        double[][] distances = new double[parts.size()][owners.size()];
+        for (int i = 0; i < distances.length; i++) {
+            Ellipse place = parts.get(i).ellipse();
+            Arrays.setAll(distances[i], j -> owners.get(j).body.expected().apart(place));
+        }
         int[] partners = HungarianAssignment.solve(distances);
         for (int i = 0; i < partners.length; i++) {
             Body part = parts.get(i).stopped();
             if (partners[i] >= 0) {
-                Followed one = owners.get(partners[i]);
+                Fragment one = owners.get(partners[i]);
                 one.body = one.body.expectedAs(part);
             } else {
                 owners.add(lostOrNew(frame, part, free));
@@ -186,8 +174,8 @@ final class BodyFollower {
         }
     }
 
-    private Followed lostOrNew(int frame, Body body, List<Followed> free) {
-        Followed found = free.stream()
+    private Fragment lostOrNew(int frame, Body body, List<Fragment> free) {
+        Fragment found = free.stream()
                 .filter(one -> one.body.ellipse().apart(body.ellipse()) < reach(one.body))
                 .min(Comparator.comparingDouble(one -> one.body.ellipse().apart(body.ellipse())))
                 .orElseGet(() -> begin(Fragment.UNKNOWN, body, frame));
@@ -197,7 +185,7 @@ final class BodyFollower {
     }
 
     /** While counted objects are missing, they are in the blobs that are too large for their owners. */
-    private void findCounted(int frame, List<Blob> blobs, List<List<Followed>> owners, List<Followed> free) {
+    private void findCounted(int frame, List<Blob> blobs, List<List<Fragment>> owners, List<Fragment> free) {
         int missing = count - owners.stream().mapToInt(List::size).sum();
         for (int i = 0; i < blobs.size() && missing > 0; i++) {
             int owned = owners.get(i).size();
@@ -210,30 +198,23 @@ final class BodyFollower {
         }
     }
 
-    private Followed begin(int individual, Body body, int frame) {
-        Followed one = new Followed(new Fragment(individual), body, frame - 1);
+    private Fragment begin(int individual, Body body, int frame) {
+        Fragment one = new Fragment(individual, body, frame - 1);
         live.add(one);
-        fragments.add(one.fragment);
+        fragments.add(one);
         return one;
     }
 
-    private List<Body> see(int frame, int number, Blob blob, List<Followed> owners) {
-        if (owners.isEmpty()) {
-            return List.of();
-        }
-        List<Optional<BlobDivision.Part>> parts =
-                BlobDivision.of(blob, owners.stream().map(one -> one.body).toList());
+    private List<Body> see(int frame, int number, Blob blob, List<Fragment> owners) {
         boolean alone = owners.size() == 1;
         List<Body> bodies = new ArrayList<>();
-        for (int i = 0; i < parts.size(); i++) {
-            Followed one = owners.get(i);
-            parts.get(i).ifPresent(part -> {
-                one.body = one.body.seen(part, alone, frame - one.seen);
-                one.seen = frame;
-                one.fragment.sightings().put(frame, new Sighting(frame, part.pixels(), one.body, number, alone));
-                bodies.add(one.body);
-            });
-        }
+        BlobDivision.of(blob, owners.stream().map(one -> one.body).toList()).forEach((owner, part) -> {
+            Fragment one = owners.get(owner);
+            one.body = one.body.seen(part, alone, frame - one.seen);
+            one.seen = frame;
+            one.sightings.put(frame, new Sighting(frame, part.pixels(), one.body, number, alone));
+            bodies.add(one.body);
+        });
         return bodies;
     }
 }

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.objects.Ellipse;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,9 +28,8 @@ final class Crossings {
         for (int frame = 0; frame < frames; frame++) {
             int now = frame;
             List<Fragment> touching = fragments.stream()
-                    .filter(one -> Optional.ofNullable(one.sightings().get(now))
-                            .filter(seen -> !seen.alone())
-                            .isPresent())
+                    .filter(one -> one.sightings.containsKey(now)
+                            && !one.sightings.get(now).alone())
                     .toList();
             for (int i = 0; i < touching.size(); i++) {
                 for (Fragment other : touching.subList(0, i)) {
@@ -45,8 +43,8 @@ final class Crossings {
     }
 
     private static double distance(Fragment one, Fragment other, int frame) {
-        Sighting first = one.sightings().get(frame);
-        Sighting second = other.sightings().get(frame);
+        Sighting first = one.sightings.get(frame);
+        Sighting second = other.sightings.get(frame);
         if (first == null || second == null || first.blob() != second.blob()) {
             return Double.POSITIVE_INFINITY;
         }
@@ -61,10 +59,9 @@ final class Crossings {
         for (int frame = end; distance(one, other, frame) < OVERLAP; frame--) {
             nearest = distance(one, other, frame) < distance(one, other, nearest) ? frame : nearest;
         }
-        Appearance first =
-                before.apply(one).with(one.sightings().headMap(nearest).values());
+        Appearance first = before.apply(one).with(one.sightings.headMap(nearest).values());
         Appearance second =
-                before.apply(other).with(other.sightings().headMap(nearest).values());
+                before.apply(other).with(other.sightings.headMap(nearest).values());
         Appearance firstAfter = after(one, end);
         Appearance secondAfter = after(other, end);
         double odds = MOTION + distance(one, other, nearest);
@@ -75,21 +72,21 @@ final class Crossings {
                     - second.distance(secondAfter);
         }
         if (odds < 0) {
-            Map<Integer, Sighting> ends = new TreeMap<>(one.sightings().tailMap(nearest));
-            one.sightings().tailMap(nearest).clear();
-            one.sightings().putAll(other.sightings().tailMap(nearest));
-            other.sightings().tailMap(nearest).clear();
-            other.sightings().putAll(ends);
+            Map<Integer, Sighting> ends = new TreeMap<>(one.sightings.tailMap(nearest));
+            one.sightings.tailMap(nearest).clear();
+            one.sightings.putAll(other.sightings.tailMap(nearest));
+            other.sightings.tailMap(nearest).clear();
+            other.sightings.putAll(ends);
         }
         if (Math.abs(odds) < SURE) {
-            one.doubtful().add(nearest);
-            other.doubtful().add(nearest);
+            one.doubtful.add(nearest);
+            other.doubtful.add(nearest);
         }
     }
 
     /** The appearance in the next run of frames in which an object is alone. */
     private static Appearance after(Fragment fragment, int frame) {
-        return Appearance.NONE.with(fragment.sightings().tailMap(frame, false).values().stream()
+        return Appearance.NONE.with(fragment.sightings.tailMap(frame, false).values().stream()
                 .dropWhile(seen -> !seen.alone())
                 .takeWhile(Sighting::alone)
                 .toList());

@@ -1,11 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.image.Plane;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 
 /**
  * What subtraction finds in one frame of a sample, in the numbers that {@link FixedCamera} judges.
@@ -26,7 +22,7 @@ record Evidence(List<Blob> blobs, int changed, int explained, int residue, doubl
         double differences = 0;
         double coherent = 0;
         for (Blob blob : found.blobs()) {
-            blob.paint(objects);
+            blob.paint(objects, 1);
             differences += blob.sum(difference);
             coherent += blob.area() * coherence(blob, found.background());
         }
@@ -60,37 +56,5 @@ record Evidence(List<Blob> blobs, int changed, int explained, int residue, doubl
 
     double pixels() {
         return blobs.stream().mapToDouble(Blob::area).sum();
-    }
-
-    static FixedCamera.Verdict verdict(List<Evidence> frames) {
-        List<Blob> blobs =
-                frames.stream().flatMap(frame -> frame.blobs.stream()).toList();
-        if (blobs.isEmpty()) {
-            return FixedCamera.Verdict.NOTHING;
-        }
-        Function<ToDoubleFunction<Evidence>, Double> sum =
-                value -> frames.stream().mapToDouble(value).sum();
-        double pixels = sum.apply(Evidence::pixels);
-        double middle = Examples.area(blobs, 0.5);
-        double single = blobs.stream()
-                .mapToDouble(blob -> Math.abs(Math.log(blob.area() / middle)) * blob.area() / pixels)
-                .sum();
-        double[] totals = frames.stream()
-                .mapToDouble(Evidence::pixels)
-                .filter(total -> total > 0)
-                .toArray();
-        double usual = Median.of(totals);
-        double together = Arrays.stream(totals)
-                        .map(total -> Math.abs(Math.log(total / usual)))
-                        .sum()
-                / totals.length;
-        return FixedCamera.Verdict.of(
-                (double) blobs.size() / frames.size(),
-                sum.apply(Evidence::explained) / sum.apply(Evidence::changed),
-                Median.of(frames.stream().mapToDouble(Evidence::residue).toArray())
-                        * pixels
-                        / sum.apply(Evidence::differences),
-                1 - sum.apply(Evidence::coherent) / pixels,
-                Math.sqrt(single * together));
     }
 }

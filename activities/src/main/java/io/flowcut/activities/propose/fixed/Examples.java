@@ -4,6 +4,7 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Ellipse;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -64,11 +65,8 @@ record Examples(double area, double together, List<Look> singles) {
 
     /** Whether something has the shape of a quarter of them, and differs from the ground as those do. */
     boolean resemble(Look other, FrameSize frame) {
-        return 4
-                        * singles.stream()
-                                .filter(one -> resembles(one, other, areTiny(frame)))
-                                .count()
-                > singles.size();
+        Predicate<Look> similar = one -> resembles(one, other, areTiny(frame));
+        return 4 * singles.stream().filter(similar).count() > singles.size();
     }
 
     private static boolean resembles(Look one, Look other, boolean tiny) {

@@ -8,38 +8,36 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** Finds the objects in the parts of one shot, in their order. Between parts it holds nothing but a {@link Checkpoint}. */
-final class FixedShot {
-    /** The scores of masks: of an object that is alone, that touches another, and that may have changed places with it. */
-    static final double ALONE = 0.95;
+/**
+ * Finds the objects in the parts of one shot, in their order. Between parts it holds nothing but a {@link Checkpoint}.
+ *
+ * @param read gives a frame of the video, which has the size {@code frame}
+ */
+record FixedShot(
+        Scene scene, FrameRange shot, FrameSize frame, Counts counts, boolean movingOnly, IntFunction<RgbImage> read) {
+    /** The scores of masks: of an object that is alone, and of one that touches another. */
+    private static final double ALONE = 0.95;
 
-    static final double TOUCHING = 0.8;
-    static final double DOUBTFUL = FixedProposer.DOUBTFUL;
-
+    private static final double TOUCHING = 0.8;
     /** A part without objects takes its levels from the shot, at this share of its contrast. */
     private static final double LEAST_CONTRAST = 0.6;
 
-    private final FrameRange shot;
-    private final FrameSize frame;
-    private final Counts counts;
-    private final boolean movingOnly;
-    private final IntFunction<RgbImage> read;
-    private final Scene scene;
-    private final FrameSize size;
-    private final double usualArea;
-
-    /** For each pixel the index of its region; -1 outside all. */
-    private final int[] regions;
+    /**
+     * How many individuals the user has counted.
+     *
+     * @param count in each region; 0 if it is not known
+     * @param regions at least one; disjoint masks of the view's size, which no individual leaves
+     */
+    record Counts(int count, List<Rle> regions) {}
 
     /** What a part hands on to the next one: the background, and the individuals of each region. */
     record Checkpoint(PlanarImage background, List<Individuals.State> individuals) {
@@ -62,45 +60,14 @@ final class FixedShot {
                 while (planes.size() < PlanarImage.CHANNELS) {
                     planes.add(new Plane(width, height, in.readNBytes(width * height)));
                 }
-                return new Checkpoint(
-                        new PlanarImage(planes),
-                        List.of(Json.COMPACT.readValue(in.readAllBytes(), Individuals.State[].class)));
+                Individuals.State[] states = Json.COMPACT.readValue(in.readAllBytes(), Individuals.State[].class);
+                return new Checkpoint(new PlanarImage(planes), List.of(states));
             });
         }
     }
 
     /** The objects of each frame of a part. */
     record Found(List<FrameObjects> frames, Checkpoint next) {}
-
-    /** @param read gives a frame of the video, which has this size */
-    FixedShot(
-            Scene scene,
-            FrameRange shot,
-            FrameSize frame,
-            Counts counts,
-            boolean movingOnly,
-            IntFunction<RgbImage> read) {
-        this.shot = shot;
-        this.frame = frame;
-        this.counts = counts;
-        this.movingOnly = movingOnly;
-        this.read = read;
-        this.scene = scene;
-        size = scene.background().image().size();
-        // Objects that always touch would pass for one large one.
-        double counted = counts.count() > 0
-                ? scene.examples().together()
-                        / counts.count()
-                        / counts.regions().size()
-                : Double.POSITIVE_INFINITY;
-        usualArea = Math.max(1, Math.min(scene.examples().area(), counted));
-        regions = new int[size.width() * size.height()];
-        Arrays.fill(regions, -1);
-        for (int i = 0; i < counts.regions().size(); i++) {
-            int region = i;
-            counts.regions().get(i).resized(size.width(), size.height()).forEachPixel(pixel -> regions[pixel] = region);
-        }
-    }
 
     /** The first part begins with the background of the whole shot, which knows the ground below an object that sleeps through that part. */
     Checkpoint start() {
@@ -112,28 +79,28 @@ final class FixedShot {
         Background background = scene.background();
         Levels levels = scene.levels();
         if (!part.equals(shot)) {
-            Sample sample = Sample.of(part, this::frame);
-            Background own = Background.of(sample, LEAST_CONTRAST * levels.contrast());
-            background = own.after(before.background(), levels, scene.examples());
-            Sample.Change change = sample.change(background.image());
-            levels = new Levels(Math.max(change.contrast(), LEAST_CONTRAST * levels.contrast()), change.noise());
+            Sample sample = Sample.of(part, this::reduced);
+            double leastContrast = LEAST_CONTRAST * levels.contrast();
+            background = Background.of(sample, leastContrast).after(before.background(), levels, scene.examples());
+            levels = sample.change(background.image(), leastContrast).levels();
         }
         PlanarImage handedOn = background.image();
         if (!movingOnly) {
             background = background.without(RestingObjects.motionless(handedOn, levels, scene.examples()), levels);
         }
-        Subtraction subtraction = new Subtraction(background, levels, usualArea);
-        List<List<Blob>> blobs = IntStream.range(part.first(), part.end())
-                .mapToObj(t -> subtraction.process(frame(t)).blobs())
-                .toList();
-        List<List<FrameObject>> objects = Stream.<List<FrameObject>>generate(ArrayList::new)
-                .limit(part.size())
-                .toList();
+        Subtraction subtraction = new Subtraction(background, levels, usualArea());
+        List<List<Blob>> blobs = new ArrayList<>();
+        List<List<FrameObject>> objects = new ArrayList<>();
+        for (int t = part.first(); t < part.end(); t++) {
+            blobs.add(subtraction.process(reduced(t)).blobs());
+            objects.add(new ArrayList<>());
+        }
         List<Individuals.State> states = new ArrayList<>();
         for (int region = 0; region < counts.regions().size(); region++) {
             Individuals individuals =
-                    new Individuals(before.individuals().get(region), counts.count(), usualArea, handedOn.green());
-            for (Fragment fragment : individuals.process(part, within(region, blobs))) {
+                    new Individuals(before.individuals().get(region), counts.count(), usualArea(), handedOn.green());
+            for (Fragment fragment :
+                    individuals.process(part, within(counts.regions().get(region), blobs))) {
                 add(fragment, region, objects);
             }
             states.add(individuals.state());
@@ -144,24 +111,33 @@ final class FixedShot {
         return new Found(frames, new Checkpoint(handedOn, states));
     }
 
+    /** Objects that always touch would pass for one large one, unless they were counted. */
+    private double usualArea() {
+        Examples examples = scene.examples();
+        double counted = examples.together() / counts.count() / counts.regions().size();
+        return Math.max(1, counts.count() > 0 ? Math.min(examples.area(), counted) : examples.area());
+    }
+
     /** The blobs of each frame whose middle pixel is in a region. */
-    private List<List<Blob>> within(int region, List<List<Blob>> blobs) {
-        Predicate<Blob> inside =
-                blob -> regions[blob.y(blob.area() / 2) * size.width() + blob.x(blob.area() / 2)] == region;
+    private List<List<Blob>> within(Rle region, List<List<Blob>> blobs) {
+        int width = scene.size().width();
+        byte[] pixels = region.resized(width, scene.size().height()).decode().pixels();
+        Predicate<Blob> inside = blob -> pixels[blob.y(blob.area() / 2) * width + blob.x(blob.area() / 2)] != 0;
         return blobs.stream().map(some -> some.stream().filter(inside).toList()).toList();
     }
 
-    private PlanarImage frame(int index) {
-        return PlanarImage.of(read.apply(index), size);
+    private PlanarImage reduced(int index) {
+        return PlanarImage.of(read.apply(index), scene.size());
     }
 
     private void add(Fragment fragment, int region, List<List<FrameObject>> objects) {
-        int number = (fragment.individual() - 1) * counts.regions().size() + region + 1;
+        int number = (fragment.individual - 1) * counts.regions().size() + region + 1;
         Identity identity = new Identity(shot.first(), number, true);
-        fragment.sightings().forEach((t, seen) -> {
+        fragment.sightings.forEach((t, seen) -> {
             double sure = seen.alone() ? ALONE : TOUCHING;
-            double score = fragment.doubtful().contains(t) ? DOUBTFUL : sure;
-            objects.get(t).add(new FrameObject(seen.pixels().mask(size, frame), score).with(identity, null, null));
+            double score = fragment.doubtful.contains(t) ? FixedProposer.DOUBTFUL : sure;
+            Rle mask = seen.pixels().mask(scene.size(), frame);
+            objects.get(t).add(new FrameObject(mask, score).with(identity, null, null));
         });
     }
 }

@@ -6,27 +6,25 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The sightings of one object, from where it appears to where it is lost. */
+/** The sightings of one object, from where it appears to where it is lost. The steps that decide who it is change it in place. */
 final class Fragment {
     static final int UNKNOWN = -1;
 
-    private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
-    private final Set<Integer> doubtful = new HashSet<>();
-    private int individual;
+    /** By frame. */
+    final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
+    /** The frames in which it may have changed places with another object. */
+    final Set<Integer> doubtful = new HashSet<>();
+    /** The number of the individual that it belongs to, or {@link #UNKNOWN}. */
+    int individual;
+    /** While it is followed: what is known of the object, and the frame in which it was last seen. */
+    Body body;
 
-    /** @param individual the number of the one that it continues, or {@link #UNKNOWN} */
-    Fragment(int individual) {
+    int seen;
+
+    Fragment(int individual, Body body, int seen) {
         this.individual = individual;
-    }
-
-    /** By frame; to be changed in place. */
-    NavigableMap<Integer, Sighting> sightings() {
-        return sightings;
-    }
-
-    /** The frames in which it may have changed places with another object; to be changed in place. */
-    Set<Integer> doubtful() {
-        return doubtful;
+        this.body = body;
+        this.seen = seen;
     }
 
     Sighting first() {
@@ -37,19 +35,11 @@ final class Fragment {
         return sightings.lastEntry().getValue();
     }
 
-    int individual() {
-        return individual;
-    }
-
-    void belongTo(int number) {
-        individual = number;
-    }
-
     /** Whether it gets further from its first place than its own size. */
     boolean travels() {
         Ellipse start = first().pixels().ellipse();
         double size = Math.sqrt(first().body().area());
         return sightings.values().stream()
-                .anyMatch(seen -> seen.pixels().ellipse().apart(start) > size);
+                .anyMatch(one -> one.pixels().ellipse().apart(start) > size);
     }
 }

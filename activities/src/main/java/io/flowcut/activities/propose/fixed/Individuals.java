@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
@@ -68,9 +69,9 @@ final class Individuals {
         if (count > 0) {
             dropSurplus(fragments, part.size());
         }
-        fragments.stream().filter(one -> one.individual() != Fragment.UNKNOWN).forEach(one -> remember(one, part));
+        fragments.stream().filter(one -> one.individual != Fragment.UNKNOWN).forEach(one -> remember(one, part));
         Map<Integer, List<Fragment>> byStart = fragments.stream()
-                .filter(one -> one.individual() == Fragment.UNKNOWN)
+                .filter(one -> one.individual == Fragment.UNKNOWN)
                 .collect(Collectors.groupingBy(one -> one.first().frame(), TreeMap::new, Collectors.toList()));
         byStart.forEach((start, appearing) -> identify(appearing, part.first() + start, part));
         known.values().removeIf(one -> count == 0 && part.end() - one.seen() > REMEMBERED);
@@ -78,14 +79,14 @@ final class Individuals {
     }
 
     private Appearance appearance(Fragment fragment) {
-        Individual one = known.get(fragment.individual());
+        Individual one = known.get(fragment.individual);
         return one == null ? Appearance.NONE : one.appearance();
     }
 
     /** What stays in its place must be of the usual size and steadily there, unlike a blinking light. What is far smaller must last, unlike a crumb that is kicked. */
     private boolean isObject(Fragment fragment, FrameRange part) {
-        int seen = fragment.sightings().size();
-        if (fragment.individual() != Fragment.UNKNOWN) {
+        int seen = fragment.sightings.size();
+        if (fragment.individual != Fragment.UNKNOWN) {
             return true;
         }
         int span = fragment.last().frame() - fragment.first().frame() + 1;
@@ -98,7 +99,7 @@ final class Individuals {
     private void dropSurplus(List<Fragment> fragments, int frames) {
         Map<Fragment, Double> weights = new HashMap<>();
         for (Fragment one : fragments) {
-            double pixels = one.sightings().values().stream()
+            double pixels = one.sightings.values().stream()
                     .mapToDouble(seen -> Math.min(usualArea, seen.pixels().area()))
                     .sum();
             weights.put(one, one.travels() ? 2 * pixels : pixels);
@@ -107,7 +108,7 @@ final class Individuals {
         int[] taken = new int[frames];
         for (Fragment one : fragments) {
             // One that continues an individual holds it from the first frame on.
-            int first = one.individual() == Fragment.UNKNOWN ? one.first().frame() : 0;
+            int first = one.individual == Fragment.UNKNOWN ? one.first().frame() : 0;
             int from = first;
             int end = first;
             for (int t = first, start = first; t <= one.last().frame(); t++) {
@@ -118,14 +119,14 @@ final class Individuals {
                     end = t + 1;
                 }
             }
-            one.sightings().headMap(from).clear();
-            one.sightings().tailMap(end).clear();
+            one.sightings.headMap(from).clear();
+            one.sightings.tailMap(end).clear();
             IntStream.range(from, end).forEach(t -> taken[t]++);
             if (from > first) {
-                one.belongTo(Fragment.UNKNOWN);
+                one.individual = Fragment.UNKNOWN;
             }
         }
-        fragments.removeIf(one -> one.sightings().isEmpty());
+        fragments.removeIf(one -> one.sightings.isEmpty());
     }
 
     /** Gives individuals to the fragments that begin in one frame of the video. */
@@ -136,7 +137,7 @@ final class Individuals {
         double[][] costs = new double[appearing.size()][hidden.size() + Math.min(unused, appearing.size())];
         for (int i = 0; i < costs.length; i++) {
             Fragment fragment = appearing.get(i);
-            Appearance appearance = Appearance.NONE.with(fragment.sightings().values());
+            Appearance appearance = Appearance.NONE.with(fragment.sightings.values());
             Arrays.setAll(costs[i], j -> j < hidden.size() ? cost(hidden.get(j), fragment, appearance, start) : NEW);
         }
         int[] partners = HungarianAssignment.solve(costs);
@@ -144,13 +145,10 @@ final class Individuals {
             Fragment fragment = appearing.get(i);
             int partner = partners[i];
             double cost = costs[i][partner];
-            fragment.belongTo(partner < hidden.size() ? hidden.get(partner).number() : ++numbered);
-            if (partner < hidden.size()
-                    && Arrays.stream(costs[i], 0, hidden.size())
-                                    .filter(other -> other < cost + 1)
-                                    .count()
-                            > 1) {
-                fragment.doubtful().add(fragment.first().frame());
+            fragment.individual = partner < hidden.size() ? hidden.get(partner).number() : ++numbered;
+            DoubleStream rivals = Arrays.stream(costs[i], 0, hidden.size()).filter(other -> other < cost + 1);
+            if (partner < hidden.size() && rivals.count() > 1) {
+                fragment.doubtful.add(fragment.first().frame());
             }
             remember(fragment, part);
         }
@@ -159,10 +157,8 @@ final class Individuals {
     private double cost(Individual one, Fragment fragment, Appearance appearance, int start) {
         int gap = start - one.seen();
         // What has left the frame is not what enters it next, unless all were counted.
-        if (count == 0
-                && (one.left()
-                        || gap > REMEMBERED
-                        || frame.cuts(fragment.first().pixels().box()))) {
+        boolean passing = one.left() || frame.cuts(fragment.first().pixels().box());
+        if (count == 0 && (passing || gap > REMEMBERED)) {
             return 2 * NEW;
         }
         double reach =
@@ -174,10 +170,9 @@ final class Individuals {
 
     private void remember(Fragment fragment, FrameRange part) {
         Sighting last = fragment.last();
-        Appearance appearance = appearance(fragment).with(fragment.sightings().values());
+        Appearance appearance = appearance(fragment).with(fragment.sightings.values());
         boolean left = frame.cuts(last.pixels().box());
-        known.put(
-                fragment.individual(),
-                new Individual(fragment.individual(), last.body(), appearance, part.first() + last.frame(), left));
+        int number = fragment.individual;
+        known.put(number, new Individual(number, last.body(), appearance, part.first() + last.frame(), left));
     }
 }

@@ -1,8 +1,8 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.video.Box;
-import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
@@ -16,17 +16,13 @@ final class Regions {
 
     Regions(Plane mask) {
         width = mask.width();
-        labels = new int[mask.values().length];
         try (Mat in = mask.mat();
                 Mat numbers = new Mat();
                 Mat boxes = new Mat();
                 Mat centres = new Mat()) {
-            stats = new int[STATS * opencv_imgproc.connectedComponentsWithStats(in, numbers, boxes, centres)];
-            try (IntPointer first = new IntPointer(numbers.data());
-                    IntPointer second = new IntPointer(boxes.data())) {
-                first.get(labels);
-                second.get(stats);
-            }
+            opencv_imgproc.connectedComponentsWithStats(in, numbers, boxes, centres);
+            labels = PlaneFilter.ints(numbers);
+            stats = PlaneFilter.ints(boxes);
         }
     }
 
@@ -55,8 +51,8 @@ final class Regions {
         Box box = box(region);
         for (int y = box.top(); y < box.bottom(); y++) {
             for (int x = box.left(); x < box.right(); x++) {
-                mask.values()[(y - around.top()) * around.width() + x - around.left()] =
-                        (byte) (labels[y * width + x] == region ? 1 : 0);
+                int at = (y - around.top()) * around.width() + x - around.left();
+                mask.values()[at] = (byte) (labels[y * width + x] == region ? 1 : 0);
             }
         }
         return mask;

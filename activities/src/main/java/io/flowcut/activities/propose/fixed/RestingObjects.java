@@ -57,10 +57,10 @@ final class RestingObjects {
         Plane taken = Plane.empty(median.size().width(), median.size().height());
         for (Candidate candidate : candidates) {
             Blob blob = candidate.blob();
-            if (10 * blob.pixelsIn(taken) < blob.area()
+            if (10 * blob.sum(taken) < blob.area()
                     && (found.isEmpty() || blob.area() > SMALLEST * found.get(0).area())) {
                 found.add(blob);
-                blob.paint(taken);
+                blob.paint(taken, 1);
             }
         }
         return found;
@@ -99,10 +99,8 @@ final class RestingObjects {
             }
             for (int region = 1; region < regions.end(); region++) {
                 int area = regions.area(region);
-                if (stirring[region] <= STIRRING * length[region]
-                        || area < FEWEST_PIXELS
-                        || area > LARGEST * usual.values().length
-                        || usual.cuts(regions.box(region))) {
+                boolean fits = area >= FEWEST_PIXELS && area <= LARGEST * usual.values().length;
+                if (!fits || stirring[region] <= STIRRING * length[region] || usual.cuts(regions.box(region))) {
                     continue;
                 }
                 int margin = margin(area);
@@ -115,9 +113,8 @@ final class RestingObjects {
                 boolean recedes = least.cut(box).quantile(0.5, mask) >= ground - contrast / 2;
                 int within = activity.cut(box).quantile(0.5, mask.difference(mask.eroded(1)));
                 int without = activity.cut(box).quantile(0.5, around.difference(mask.dilated(margin - 1)));
-                if (contrast > levels.strong()
-                        && recedes
-                        && beyond(within, calm) > CALM * (beyond(without, calm) + 2)) {
+                boolean stirsAlone = beyond(within, calm) > CALM * (beyond(without, calm) + 2);
+                if (contrast > levels.strong() && recedes && stirsAlone) {
                     double clarity = height[region] / length[region] * area / length[region];
                     candidates.add(new Candidate(Blob.of(mask, box, colours), clarity));
                 }
@@ -142,6 +139,7 @@ final class RestingObjects {
      */
     static List<Blob> motionless(PlanarImage background, Levels levels, Examples examples) {
         Plane any = background.green();
+        double smallest = Math.max(FEWEST_PIXELS, examples.area() / 2);
         double largest = examples.largest(background.size());
         // OpenCV's median of bytes counts in 16 bits.
         int radius = (int) Math.min(127, 1.5 * Math.sqrt(largest));
@@ -152,9 +150,7 @@ final class RestingObjects {
         List<Blob> found = new ArrayList<>();
         for (int region = 1; region < regions.end(); region++) {
             int area = regions.area(region);
-            if (area < Math.max(FEWEST_PIXELS, examples.area() / 2)
-                    || area > largest
-                    || any.cuts(regions.box(region))) {
+            if (area < smallest || area > largest || any.cuts(regions.box(region))) {
                 continue;
             }
             int margin = 2 * margin(area);
@@ -163,9 +159,8 @@ final class RestingObjects {
             Blob blob = Blob.of(mask, box, background);
             boolean alone = marked.cut(box).quantile(0.95, mask.dilated(margin).difference(mask)) == 0;
             boolean clear = difference.cut(box).quantile(1, mask) > 2 * levels.strong();
-            if (alone
-                    && clear
-                    && examples.resemble(new Examples.Look(blob.ellipse(), blob.offset(ground)), background.size())) {
+            Examples.Look look = new Examples.Look(blob.ellipse(), blob.offset(ground));
+            if (alone && clear && examples.resemble(look, background.size())) {
                 found.add(blob);
             }
         }

@@ -31,16 +31,15 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
         int count = frames.size();
         frames.replaceAll(new Alignment(frames.get(count / 2))::aligned);
         int outliers = count > FRAMES / 2 ? 1 : 0;
-        List<List<Plane>> ranked = IntStream.range(0, PlanarImage.CHANNELS)
+        List<Plane[]> ranked = IntStream.range(0, PlanarImage.CHANNELS)
                 .mapToObj(channel -> ranks(frames, channel, outliers, count / 2, count - 1 - outliers))
                 .toList();
-        IntFunction<PlanarImage> image =
-                rank -> PlanarImage.of(channel -> ranked.get(channel).get(rank));
+        IntFunction<PlanarImage> image = rank -> PlanarImage.of(channel -> ranked.get(channel)[rank]);
         return new Sample(frames, image.apply(0), image.apply(1), image.apply(2));
     }
 
     /** Sorts the values of all pixels at once, by a network of comparisons. */
-    private static List<Plane> ranks(List<PlanarImage> frames, int channel, int... ranks) {
+    private static Plane[] ranks(List<PlanarImage> frames, int channel, int... ranks) {
         List<Mat> sorted =
                 frames.stream().map(frame -> frame.plane(channel).mat()).toList();
         try (Mat lower = new Mat()) {
@@ -51,38 +50,28 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
                     lower.copyTo(sorted.get(i));
                 }
             }
-            return Arrays.stream(ranks)
-                    .mapToObj(rank -> Plane.of(sorted.get(rank)))
-                    .toList();
+            return Arrays.stream(ranks).mapToObj(sorted::get).map(Plane::of).toArray(Plane[]::new);
         } finally {
             sorted.forEach(Mat::close);
         }
     }
 
-    /**
-     * How the frames differ from a background, in grey levels.
-     *
-     * @param contrast the largest difference in a frame that shows objects
-     * @param noise the usual difference
-     * @param activity the mean difference of each pixel, in quarters of a level
-     */
-    record Change(double contrast, double noise, Plane activity) {}
+    /** How the frames differ from a background: in all, and in each pixel by the mean difference in quarters of a level. */
+    record Change(Levels levels, Plane activity) {}
 
-    Change change(PlanarImage background) {
+    /** @param leastContrast what is known of the objects' contrast, in case the sample shows none that moves */
+    Change change(PlanarImage background, double leastContrast) {
         int count = frames.size();
         double[] peaks = new double[count];
         double[] noises = new double[count];
-        Plane activity =
-                Plane.empty(background.size().width(), background.size().height());
+        Plane activity = Plane.empty(median.size().width(), median.size().height());
         int[] sums = new int[activity.values().length];
         for (int t = 0; t < count; t++) {
             Plane difference = frames.get(t).smoothDifference(background);
-            int peak = 0;
             for (int i = 0; i < sums.length; i++) {
                 sums[i] += difference.at(i);
-                peak = Math.max(peak, difference.at(i));
             }
-            peaks[t] = peak;
+            peaks[t] = difference.quantile(1);
             noises[t] = difference.quantile(0.5);
         }
         for (int i = 0; i < sums.length; i++) {
@@ -90,6 +79,6 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
         }
         Arrays.sort(peaks);
         // Objects may be absent from most frames, and something brighter may pass in a few.
-        return new Change(peaks[(count - 1) * 7 / 8], Median.of(noises), activity);
+        return new Change(new Levels(Math.max(leastContrast, peaks[(count - 1) * 7 / 8]), Median.of(noises)), activity);
     }
 }

@@ -50,6 +50,11 @@ record Scene(Background background, Levels levels, Examples examples, FixedCamer
         return window.verdict.suits() ? window : whole;
     }
 
+    /** The size that frames are worked on at. */
+    FrameSize size() {
+        return background.image().size();
+    }
+
     private static Scene atFittingSize(FrameRange range, FrameSize frame, IntFunction<RgbImage> read) {
         FrameSize small = reduced(frame, PIXELS);
         Scene scene = of(Sample.of(range, t -> PlanarImage.of(read.apply(t), small)));
@@ -68,8 +73,7 @@ record Scene(Background background, Levels levels, Examples examples, FixedCamer
 
     private static Scene of(Sample sample) {
         Background background = Background.of(sample, 0);
-        Sample.Change change = sample.change(background.image());
-        Levels levels = new Levels(change.contrast(), change.noise());
+        Levels levels = sample.change(background.image(), 0).levels();
         Subtraction subtraction = new Subtraction(background, levels, 0);
         // A hand or a flash may disturb one frame in twelve.
         List<Evidence> frames = sample.frames().stream()
@@ -78,7 +82,7 @@ record Scene(Background background, Levels levels, Examples examples, FixedCamer
                 .limit(sample.frames().size() - sample.frames().size() / 12)
                 .toList();
         FixedCamera.Verdict verdict =
-                levels.contrast() < LEAST_CONTRAST ? FixedCamera.Verdict.NOTHING : Evidence.verdict(frames);
+                levels.contrast() < LEAST_CONTRAST ? FixedCamera.Verdict.NOTHING : FixedCamera.Verdict.of(frames);
         return new Scene(background, levels, Examples.of(frames, background.image()), verdict);
     }
 }

@@ -4,7 +4,9 @@ import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
@@ -29,16 +31,15 @@ final class Subtraction {
     private final Alignment alignment;
     private final Levels levels;
     private final double usualArea;
-    private final List<Body> resting;
-    private final List<Blob> restingBlobs;
+    /** The resting objects, in their order. */
+    private final Map<Blob, Body> resting = new LinkedHashMap<>();
 
     /** @param usualArea 0 while it is not known */
     Subtraction(Background background, Levels levels, double usualArea) {
         alignment = new Alignment(background.image());
         this.levels = levels;
         this.usualArea = usualArea;
-        restingBlobs = background.resting();
-        resting = restingBlobs.stream().map(Body::of).toList();
+        background.resting().forEach(blob -> resting.put(blob, Body.of(blob)));
     }
 
     /** @param difference from the background, smoothed */
@@ -68,7 +69,7 @@ final class Subtraction {
                 if (regions.area(region) >= FEWEST_PIXELS
                         && strong.cut(box).quantile(1, regions.mask(region, box)) > 0) {
                     bodies(withoutShadow(regions, region, strong, frame, background), box.grown(2, 2), frame).stream()
-                            .filter(blob -> blob.area() >= FEWEST_PIXELS && blob.pixelsIn(strong) > 0)
+                            .filter(blob -> blob.area() >= FEWEST_PIXELS && blob.sum(strong) > 0)
                             .filter(blob -> blob.area() >= SMALLEST * usualArea
                                     || 2 * blob.sum(difference) > levels.contrast() * blob.area())
                             .forEach(blobs::add);
@@ -117,29 +118,27 @@ final class Subtraction {
         Plane taken = Plane.empty(frame.size().width(), frame.size().height());
         List<Blob> found = new ArrayList<>();
         for (Blob blob : blobs) {
-            blob.paint(taken);
-            List<Body> covered = IntStream.range(0, resting.size())
-                    .filter(i -> 2 * restingBlobs.get(i).pixelsIn(taken)
-                            > restingBlobs.get(i).area())
-                    .mapToObj(resting::get)
+            blob.paint(taken, 1);
+            List<Body> covered = resting.keySet().stream()
+                    .filter(one -> 2 * one.sum(taken) > one.area())
+                    .map(resting::get)
                     .toList();
             blob.paint(taken, 0);
             if (covered.size() > 1) {
-                BlobDivision.of(blob, covered)
-                        .forEach(part -> part.map(BlobDivision.Part::pixels).ifPresent(found::add));
+                BlobDivision.of(blob, covered).values().forEach(part -> found.add(part.pixels()));
             } else {
                 found.add(blob);
             }
         }
-        for (Blob object : restingBlobs) {
-            object.paint(taken);
+        for (Blob object : resting.keySet()) {
+            object.paint(taken, 1);
             List<Blob> pieces = found.stream()
-                    .filter(blob -> 2 * blob.pixelsIn(taken) > blob.area())
+                    .filter(blob -> 2 * blob.sum(taken) > blob.area())
                     .toList();
             object.paint(taken, 0);
             if (pieces.size() > 1) {
                 Box box = pieces.stream().map(Blob::box).reduce(Box::with).orElseThrow();
-                pieces.forEach(piece -> piece.paint(taken));
+                pieces.forEach(piece -> piece.paint(taken, 1));
                 found.removeAll(pieces);
                 found.add(Blob.of(taken.cut(box), box, frame));
                 pieces.forEach(piece -> piece.paint(taken, 0));

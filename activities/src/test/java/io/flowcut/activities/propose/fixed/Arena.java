@@ -5,6 +5,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.propose.fixed.FixedShot.Counts;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.propose.fixed.Arena.Animal;
 import io.flowcut.activities.propose.fixed.Arena.Floor;
+import io.flowcut.activities.propose.fixed.FixedShot.Counts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,7 +148,7 @@ class FixedShotTest {
         assertThat(arena.tracks(Arena.counted(2), false).values())
                 .hasSize(2)
                 .allSatisfy(track -> assertThat(
-                                track.keySet().stream().filter(t -> track.get(t).score() == FixedShot.DOUBTFUL))
+                                track.keySet().stream().filter(t -> track.get(t).score() == FixedProposer.DOUBTFUL))
                         .isNotEmpty()
                         .allMatch(t -> Math.abs(t - 20) <= 3));
     }
