@@ -9,10 +9,12 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.propose.prompts.Schedule.Leg;
 import io.flowcut.activities.segment.sam.PromptFollower;
+import io.flowcut.activities.segment.sam.PromptFollower.Seed;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
-import io.flowcut.workflows.video.Bisection;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
@@ -20,13 +22,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -48,35 +51,37 @@ final class FollowedMasks {
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 
-    private final ViewPrompts prompts;
     private final Schedule schedule;
-    private final PromptStep step;
-    private final VideoInfo worked;
+    private final VideoInfo video;
+    private final Host host;
+    private final PromptProposer proposer;
     private final StepKey key;
     private final int width;
     private final int height;
     /** Each begins with the key frame that the one before ends with. */
     private final List<FrameRange> parts = new ArrayList<>();
 
-    /** The parts that have masks, by their first frames. */
-    private final NavigableMap<Integer, List<StepKey>> stored = new TreeMap<>();
-
+    /** The records of the parts that have masks, by their first frames. */
+    private final Map<Integer, List<Stored>> stored = new HashMap<>();
     /** Where the object of a leg was seen last, on the way so far. */
-    private final Map<Integer, PromptFollower.Seed> recent = new HashMap<>();
+    private final Map<Integer, Seed> recent = new HashMap<>();
 
     private final Map<Integer, List<FrameObject>> loaded = new HashMap<>();
 
+    private record Stored(StepKey key, FrameRange part) {}
+
     /** @param key covers the prompts, the video, its shots and SAM */
-    FollowedMasks(ViewPrompts prompts, Schedule schedule, PromptStep step, VideoInfo worked, StepKey key) {
-        this.prompts = prompts;
+    FollowedMasks(Schedule schedule, VideoInfo video, Host host, PromptProposer proposer, StepKey key) {
         this.schedule = schedule;
-        this.step = step;
-        this.worked = worked;
+        this.video = video;
+        this.host = host;
+        this.proposer = proposer;
         this.key = key;
+        VideoInfo worked = schedule.prompts.worked;
         FrameSize size = new FrameSize(worked.width(), worked.height()).withinPixels(MOST_PIXELS);
         width = size.width();
         height = size.height();
-        int[] keys = schedule.keyFrames().stream().toArray();
+        int[] keys = schedule.keyFrames.stream().toArray();
         for (int i = 0; i < Math.max(1, keys.length - 1); i += PART) {
             parts.add(new FrameRange(keys[i], keys[Math.min(i + PART, keys.length - 1)] + 1));
         }
@@ -85,32 +90,25 @@ final class FollowedMasks {
     /** Computes the parts that are not stored, and returns the seconds that this took. */
     double process(StepProgress progress) {
         double seconds = 0;
-        int[] followed = IntStream.range(0, schedule.legs().size())
-                .filter(i -> leg(i).method() == Schedule.Method.FOLLOW)
-                .toArray();
         for (boolean forward : new boolean[] {true, false}) {
             for (int i = 0; i < parts.size(); i++) {
                 FrameRange part = parts.get(forward ? i : parts.size() - 1 - i);
-                List<Integer> legs = IntStream.of(followed)
-                        .filter(number -> leg(number).isForward() == forward && hasWork(leg(number), part))
-                        .filter(number -> missed(number, part) < PromptFollower.PATIENCE)
-                        .boxed()
+                List<Leg> legs = schedule.legs.stream()
+                        .filter(leg -> leg.method() == Schedule.Method.FOLLOW && leg.isForward() == forward)
+                        .filter(leg -> hasWork(leg, part) && missed(leg, part) < PromptFollower.PATIENCE)
                         .toList();
                 if (!legs.isEmpty()) {
-                    StepKey own = key.input(forward ? "forward" : "backward").frames(part);
-                    Host host = step.host();
+                    Stored own = new Stored(
+                            key.input(forward ? "forward" : "backward").frames(part), part);
+                    Function<IntConsumer, List<byte[]>> step =
+                            alive -> follow(part, legs, forward, () -> alive.accept(0));
                     seconds += host.runner()
-                            .runWhole(
-                                    own,
-                                    part,
-                                    BYTES,
-                                    alive -> follow(part, legs, forward, () -> alive.accept(0)),
-                                    host.store(),
-                                    progress)
+                            .runWhole(own.key, part, BYTES, step, host.store(), progress)
                             .seconds();
                     stored.computeIfAbsent(part.first(), none -> new ArrayList<>())
                             .add(own);
-                    remember(own, part, forward);
+                    BinaryOperator<Seed> later = (one, other) -> other.frame() > one.frame() == forward ? other : one;
+                    read(own, (number, seen) -> recent.merge(number, seen, later));
                     progress.finished(0);
                 }
             }
@@ -119,74 +117,65 @@ final class FollowedMasks {
     }
 
     /** A leg that only touches a part has none, unless its points need their mask. */
-    private boolean hasWork(Schedule.Leg leg, FrameRange part) {
+    private boolean hasWork(Leg leg, FrameRange part) {
         int shared = Math.min(leg.end(), part.end()) - Math.max(leg.first(), part.first());
         return shared > 1 || (shared == 1 && leg.from() == leg.last());
     }
 
-    private Schedule.Leg leg(int number) {
-        return schedule.legs().get(number);
-    }
-
     /** The key frames up to a part in which the object of a leg was looked for in vain. */
-    private int missed(int number, FrameRange part) {
-        int seen = recent.containsKey(number)
-                ? recent.get(number).frame()
-                : leg(number).from();
-        int first = leg(number).isForward() ? seen + 1 : part.end() - 1;
-        int end = leg(number).isForward() ? part.first() + 1 : seen;
-        return first < end ? schedule.keyFrames().get(first, end).cardinality() : 0;
+    private int missed(Leg leg, FrameRange part) {
+        Seed last = recent.get(leg.number());
+        int seen = last == null ? leg.from() : last.frame();
+        int first = leg.isForward() ? seen + 1 : part.end() - 1;
+        int end = leg.isForward() ? part.first() + 1 : seen;
+        return first < end ? schedule.keyFrames.get(first, end).cardinality() : 0;
     }
 
-    private void remember(StepKey own, FrameRange part, boolean forward) {
-        read(
-                own,
-                part,
-                (frame, object) -> recent.merge(
-                        Objects.requireNonNull(object.identity()).number(),
-                        new PromptFollower.Seed(frame, object, List.of()),
-                        (one, other) -> other.frame() > one.frame() == forward ? other : one));
-    }
-
-    private void read(StepKey own, FrameRange part, BiConsumer<Integer, FrameObject> consumer) {
-        try (Records records = Records.open(step.host().store(), own)) {
-            for (int frame = 0; frame < part.size(); frame++) {
-                CODEC.decode(records.next())
-                        .ifPresent(found -> found.objects().forEach(object -> consumer.accept(found.frame(), object)));
+    /** Hands over each mask of a part with the number of its leg. */
+    private void read(Stored own, BiConsumer<Integer, Seed> consumer) {
+        try (Records records = Records.open(host.store(), own.key)) {
+            for (int frame = own.part.first(); frame < own.part.end(); frame++) {
+                Optional<FrameObjects> found = CODEC.decode(records.next());
+                for (FrameObject object : found.map(FrameObjects::objects).orElse(List.of())) {
+                    int leg = Objects.requireNonNull(object.identity()).number();
+                    consumer.accept(leg, new Seed(frame, object, List.of()));
+                }
             }
         }
     }
 
-    private List<byte[]> follow(FrameRange part, List<Integer> legs, boolean forward, Runnable alive) {
+    private List<byte[]> follow(FrameRange part, List<Leg> legs, boolean forward, Runnable alive) {
         List<Integer> keys = IntStream.range(part.first(), part.end())
-                .filter(schedule.keyFrames()::get)
+                .filter(schedule.keyFrames::get)
                 .boxed()
                 .sorted(forward ? Comparator.naturalOrder() : Comparator.reverseOrder())
                 .toList();
         Map<Integer, Map<Integer, FrameObject>> found = new HashMap<>();
-        try (FrameSource source = step.host().videos().apply(step.keys().video())) {
+        try (FrameSource source = host.videos().apply(video)) {
+            IntFunction<RgbImage> read = frame -> {
+                alive.run();
+                return source.read(frame).resized(width, height);
+            };
             // A decoder is fast only forward. Images of earlier prompts are read when they are needed.
             Map<Integer, RgbImage> images = new HashMap<>();
             IntStream.range(1, keys.size())
                     .flatMap(i -> IntStream.rangeClosed(0, PromptFollower.STEPS)
                             .map(steps -> PromptFollower.between(keys.get(i - 1), keys.get(i), steps)))
-                    .filter(frame -> legs.stream().anyMatch(i -> leg(i).first() <= frame && frame < leg(i).end()))
+                    .filter(frame -> legs.stream().anyMatch(leg -> leg.first() <= frame && frame < leg.end()))
                     .sorted()
                     .distinct()
-                    .forEachOrdered(frame -> images.put(frame, image(source, frame, alive)));
-            IntFunction<RgbImage> all =
-                    frame -> Objects.requireNonNullElseGet(images.get(frame), () -> image(source, frame, alive));
-            String sam = step.segmenter().sam().orElseThrow();
-            try (PromptFollower follower = new PromptFollower(step.runtime(), sam, all, width, height, alive)) {
+                    .forEachOrdered(frame -> images.put(frame, read.apply(frame)));
+            IntFunction<RgbImage> all = frame -> images.containsKey(frame) ? images.get(frame) : read.apply(frame);
+            String sam = proposer.segmenter().sam().orElseThrow();
+            try (PromptFollower follower = new PromptFollower(proposer.runtime(), sam, all, width, height, alive)) {
                 for (int i = 0; i < keys.size(); i++) {
                     int frame = keys.get(i);
                     if (i > 0) {
                         found.putAll(follower.advance(keys.get(i - 1), frame));
                     }
                     boolean start = i == 0;
-                    List<Integer> beginning = legs.stream()
-                            .filter(number -> leg(number).from() == frame
-                                    || (start && leg(number).from() < frame == forward))
+                    List<Leg> beginning = legs.stream()
+                            .filter(leg -> leg.from() == frame || (start && leg.from() < frame == forward))
                             .toList();
                     found.computeIfAbsent(frame, none -> new TreeMap<>())
                             .putAll(begin(follower, beginning, frame, part));
@@ -200,62 +189,54 @@ final class FollowedMasks {
     }
 
     /** Returns the masks that points have got in this frame. */
-    private Map<Integer, FrameObject> begin(PromptFollower follower, List<Integer> legs, int frame, FrameRange part) {
-        Map<Integer, PromptFollower.Seed> seeds = new TreeMap<>();
-        legs.forEach(number -> seeds.put(number, seed(number)));
+    private Map<Integer, FrameObject> begin(PromptFollower follower, List<Leg> legs, int frame, FrameRange part) {
+        List<Seed> seeds = new ArrayList<>();
+        for (Leg leg : legs) {
+            ViewPrompts.Prompt prompt = prompt(leg);
+            seeds.add(new Seed(leg.from(), prompt.object().resized(width, height), prompt.points()));
+        }
         // Objects whose masks are of one frame share its crops.
-        Stream.concat(seeds.values().stream(), legs.stream().flatMap(number -> Stream.ofNullable(recent.get(number))))
-                .collect(Collectors.groupingBy(
-                        PromptFollower.Seed::frame,
-                        TreeMap::new,
-                        Collectors.mapping(seed -> seed.object().mask().box(), Collectors.toList())))
-                .forEach(follower::share);
+        Map<Integer, List<Box>> boxes = new TreeMap<>();
+        Stream<Seed> lastSeen = legs.stream().flatMap(leg -> Stream.ofNullable(recent.get(leg.number())));
+        for (Seed seed : Stream.concat(seeds.stream(), lastSeen).toList()) {
+            Box box = seed.object().mask().box();
+            boxes.computeIfAbsent(seed.frame(), none -> new ArrayList<>()).add(box);
+        }
+        boxes.forEach(follower::share);
         Map<Integer, FrameObject> masks = new TreeMap<>();
-        seeds.forEach((number, seed) -> follower.begin(
-                        number,
-                        seed,
-                        new FrameRange(leg(number).first(), leg(number).end()),
-                        Optional.ofNullable(recent.get(number)),
-                        missed(number, part))
-                .filter(mask -> seed.frame() == frame && !seed.points().isEmpty())
-                .ifPresent(mask -> masks.put(number, mask)));
+        for (int i = 0; i < legs.size(); i++) {
+            Leg leg = legs.get(i);
+            Seed seed = seeds.get(i);
+            Optional<Seed> last = Optional.ofNullable(recent.get(leg.number()));
+            follower.begin(leg.number(), seed, new FrameRange(leg.first(), leg.end()), last, missed(leg, part))
+                    .filter(mask -> seed.frame() == frame && !seed.points().isEmpty())
+                    .ifPresent(mask -> masks.put(leg.number(), mask));
+        }
         return masks;
     }
 
     /** Each object has the number of its leg as its identity. */
     private FrameObjects numbered(int frame, Map<Integer, FrameObject> objects) {
-        List<FrameObject> numbered = objects.entrySet().stream()
-                .map(one -> one.getValue().with(new Identity(0, one.getKey(), /* whole= */ true), null, null))
-                .toList();
+        List<FrameObject> numbered = new ArrayList<>();
+        objects.forEach((leg, one) -> numbered.add(one.with(new Identity(0, leg, /* whole= */ true), null, null)));
         return new FrameObjects(frame, width, height, numbered);
     }
 
-    private ViewPrompts.Prompt prompt(int number) {
-        return ViewPrompts.of(leg(number).identity(), prompts.at(leg(number).from()));
-    }
-
-    private PromptFollower.Seed seed(int number) {
-        ViewPrompts.Prompt prompt = prompt(number);
-        return new PromptFollower.Seed(prompt.frame(), prompt.object().resized(width, height), prompt.points());
-    }
-
-    private RgbImage image(FrameSource source, int frame, Runnable alive) {
-        alive.run();
-        return source.read(frame).resized(width, height);
+    private ViewPrompts.Prompt prompt(Leg leg) {
+        return ViewPrompts.of(leg.identity(), schedule.prompts.at(leg.from()));
     }
 
     /** Is asked for all frames in order, after {@link #process}. */
     List<FrameObject> at(int frame) {
-        Map<Integer, FrameObject> given = new HashMap<>();
-        for (StepKey own : stored.getOrDefault(frame, List.of())) {
-            read(own, parts.get(Bisection.count(parts.size(), i -> parts.get(i).first() < frame)), (at, mask) -> {
-                FrameObject prompt = given.computeIfAbsent(
-                        Objects.requireNonNull(mask.identity()).number(),
-                        number -> prompt(number).object());
-                loaded.computeIfAbsent(at, none -> new ArrayList<>())
-                        .add(new FrameObject(mask.mask(), Math.min(BEST_SCORE, mask.score()))
-                                .resized(worked.width(), worked.height())
-                                .with(prompt.identity(), prompt.category(), null));
+        Map<Leg, ViewPrompts.Prompt> given = new HashMap<>();
+        VideoInfo worked = schedule.prompts.worked;
+        for (Stored own : stored.getOrDefault(frame, List.of())) {
+            read(own, (number, seen) -> {
+                ViewPrompts.Prompt prompt = given.computeIfAbsent(schedule.legs.get(number), this::prompt);
+                FrameObject found = seen.object().resized(worked.width(), worked.height());
+                FrameObject object = new FrameObject(found.mask(), Math.min(BEST_SCORE, found.score()))
+                        .with(prompt.identity(), prompt.object().category(), null);
+                loaded.computeIfAbsent(seen.frame(), none -> new ArrayList<>()).add(object);
             });
         }
         return Objects.requireNonNullElse(loaded.remove(frame), List.of());

@@ -48,9 +48,8 @@ final class FrameNumbers {
     private int named(Label.Image image) {
         String name = image.name();
         for (int start = 0; image.frame() < 0 && start < name.length(); start++) {
-            Integer frame = start == 0 || LabelNames.isSeparator(name.charAt(start - 1))
-                    ? byName.get(name.substring(start))
-                    : null;
+            boolean begins = start == 0 || "-_. ".indexOf(name.charAt(start - 1)) >= 0;
+            Integer frame = begins ? byName.get(name.substring(start)) : null;
             if (frame != null) {
                 return frame;
             }
@@ -77,17 +76,15 @@ final class FrameNumbers {
         int first = prompts.firstFrame() >= 0
                 ? prompts.firstFrame()
                 : lowest == 0 ? 0 : highest == frames ? 1 : prompts.usualFirstFrame();
+        String labelled = "the labels are for frames " + lowest + " to " + highest;
         if (lowest < first || highest - (first < 0 ? 1 : first) >= frames) {
-            throw FlowCutException.badInput(
-                    file,
-                    "the labels are for frames " + lowest + " to " + highest + ", but the video has " + frames
-                            + " frames" + (first < 0 ? "" : ", counted from " + first));
+            String counted = first < 0 ? "" : ", counted from " + first;
+            throw FlowCutException.badInput(file, labelled + ", but the video has " + frames + " frames" + counted);
         }
         if (first < 0) {
             throw FlowCutException.badInput(
                     file,
-                    "the labels are for frames " + lowest + " to " + highest
-                            + ", which may count from 0 or from 1; say which with --first-frame 0 or --first-frame 1");
+                    labelled + ", which may count from 0 or from 1; say which with --first-frame 0 or --first-frame 1");
         }
         return first;
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.prompts;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.labels.Label;
@@ -34,7 +35,8 @@ final class FrameSteps {
     private final PromptsConfig config;
     private final LabelSet labels;
     private final StepProgress progress;
-    private final Set<String> decisions = new LinkedHashSet<>();
+    /** What was decided, as clauses. */
+    final Set<String> decisions = new LinkedHashSet<>();
 
     /** Once the images of one video have shown that the numbers are those of frames, the other videos are not opened. */
     private boolean settled;
@@ -46,9 +48,9 @@ final class FrameSteps {
         this.progress = progress;
     }
 
-    /** What was decided, as clauses. */
-    Set<String> decisions() {
-        return decisions;
+    /** The number of the first frame as the user gave it, or else the usual one. */
+    static OptionalInt firstFrame(PromptsConfig config, OptionalInt usual) {
+        return config.firstFrame().equals("auto") ? usual : OptionalInt.of(Integer.parseInt(config.firstFrame()));
     }
 
     /**
@@ -60,29 +62,28 @@ final class FrameSteps {
         if (config.step() > 0) {
             return Optional.of(chosen(given, firstFrame));
         }
-        if (given.images().isEmpty()) {
+        if (given.images.isEmpty()) {
             return Optional.empty();
         }
-        Label.Image last = given.images().lastEntry().getValue().image();
+        Label.Image last = given.images.lastEntry().getValue().image();
         boolean sampled = LabelNames.isRoboflowSample(last.name());
         if (settled && !sampled) {
             return Optional.empty();
         }
         Location place = Location.of(video.uri());
         boolean folder = storage.files().isFolder(place);
-        if (folder && (!sampled || hasFrame(place, last))) {
+        if (folder && (!sampled || frameNames(place).contains(LabelNames.plain(last.name())))) {
             return Optional.empty();
         }
         NavigableMap<Integer, LabelFile> images = new TreeMap<>();
-        given.images()
-                .forEach((number, one) ->
-                        labels.image(one.file(), one.image()).ifPresent(file -> images.put(number, file)));
+        given.images.forEach(
+                (number, one) -> labels.image(one.file(), one.image()).ifPresent(file -> images.put(number, file)));
         Optional<SampledFrames.Sampling> found;
         boolean unknownStep;
         try {
-            found = images.isEmpty() ? Optional.empty() : find(video, images);
+            found = images.isEmpty() ? Optional.empty() : SampledFrames.find(storage, video, images, progress);
             unknownStep =
-                    found.isEmpty() && sampled && !folder && given.images().lastKey() > 0 && !coversVideo(video, given);
+                    found.isEmpty() && sampled && !folder && given.images.lastKey() > 0 && !coversVideo(video, given);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             // A video or an image is damaged. The job skips such a video, and says why.
@@ -90,14 +91,18 @@ final class FrameSteps {
             return Optional.empty();
         }
         if (unknownStep) {
-            throw refusal(video, images.isEmpty());
+            throw FlowCutException.badInput(
+                    labels.folder().root(),
+                    "Roboflow numbers the samples that it takes of a video, and their images "
+                            + (images.isEmpty() ? "are missing" : "were not found in " + video.videoId())
+                            + "; give the frames from one sample to the next with " + OPTION
+                            + ", which is the video's frame rate divided by the sampling rate");
         }
         if (found.isEmpty() && !images.isEmpty()) {
             decisions.add("the images were not found in the video, so their numbers are taken for frames; " + OPTION
                     + " says otherwise");
         }
-        settled |= !images.isEmpty()
-                && found.filter(sampling -> !sampling.isEveryFrame()).isEmpty();
+        settled |= !images.isEmpty() && found.stream().allMatch(SampledFrames.Sampling::isEveryFrame);
         return found.filter(sampling -> sampled || !sampling.isEveryFrame()).map(sampling -> {
             decisions.add(String.format(Locale.ROOT, "by the images, a step of %.1f frames", sampling.step()));
             return sampling::frame;
@@ -106,15 +111,12 @@ final class FrameSteps {
 
     private IntUnaryOperator chosen(VideoLabels given, OptionalInt usual) {
         String file = labels.folder().root().toString();
-        if (given.unnumbered()) {
+        if (given.unnumbered) {
             throw FlowCutException.badInput(file, "--prompts-step needs images whose names end with a number");
         }
-        int first = config.firstFrame().equals("auto")
-                ? usual.orElseThrow(() -> FlowCutException.badInput(
-                        file,
-                        "the samples may count from 0 or from 1; say which with --first-frame 0 or --first-frame 1"))
-                : Integer.parseInt(config.firstFrame());
-        if (given.lowestNumber() < first) {
+        String doubt = "the samples may count from 0 or from 1; say which with --first-frame 0 or --first-frame 1";
+        int first = firstFrame(config, usual).orElseThrow(() -> FlowCutException.badInput(file, doubt));
+        if (given.lowestNumber < first) {
             throw FlowCutException.badInput(file, "has a sample 0, so it does not count from 1");
         }
         decisions.add("a step of "
@@ -122,35 +124,18 @@ final class FrameSteps {
         return number -> (int) Math.min(Integer.MAX_VALUE, Math.round((number - first) * config.step()));
     }
 
-    private boolean hasFrame(Location folder, Label.Image image) {
+    private Set<String> frameNames(Location folder) {
         Set<String> names = new HashSet<>();
-        storage.files()
-                .list(
-                        folder,
-                        frame -> names.add(LabelNames.plain(frame.location().name())));
-        return names.contains(LabelNames.plain(image.name()));
-    }
-
-    private Optional<SampledFrames.Sampling> find(VideoSource video, NavigableMap<Integer, LabelFile> images) {
-        try (SampledFrames frames = new SampledFrames(storage, video, images, progress)) {
-            return frames.find();
-        }
+        FileSystem files = storage.files();
+        files.list(folder, frame -> names.add(LabelNames.plain(frame.location().name())));
+        return names;
     }
 
     /** Samples of every frame leave no room for a step. */
     private boolean coversVideo(VideoSource video, VideoLabels given) {
-        VideoSource whole = video.with(FootageConfig.DEFAULT.inPlane(
-                video.settings().channel(), video.settings().slice()));
-        return given.images().lastKey() + 2
-                >= new VideoProber(storage).length(whole).labelled().end();
-    }
-
-    private FlowCutException refusal(VideoSource video, boolean missing) {
-        return FlowCutException.badInput(
-                labels.folder().root(),
-                "Roboflow numbers the samples that it takes of a video, and their images "
-                        + (missing ? "are missing" : "were not found in " + video.videoId())
-                        + "; give the frames from one sample to the next with " + OPTION
-                        + ", which is the video's frame rate divided by the sampling rate");
+        FootageConfig settings = video.settings();
+        VideoSource whole = video.with(FootageConfig.DEFAULT.inPlane(settings.channel(), settings.slice()));
+        int frames = new VideoProber(storage).length(whole).labelled().end();
+        return given.images.lastKey() + 2 >= frames;
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.prompts;
 
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -9,47 +10,39 @@ import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.output.Coverage;
-import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Puts the masks that a person gave into the tracks of a video, pixel for pixel. On their way through the steps they may have been resized,
  * hidden by others, or replaced by those of a frame that looks the same. A track with such a mask has the score 1, like one that a person checked.
  */
-public final class GivenMasks {
+final class GivenMasks {
     private final VideoPrompts prompts;
-    private final VideoInfo video;
     private final Optional<Rle> leftOut;
     private final Set<Integer> checked = new HashSet<>();
     private int lastId;
 
-    /** @param video the whole video */
-    public GivenMasks(VideoPrompts prompts, VideoInfo video, ArtifactStore store) {
+    GivenMasks(VideoPrompts prompts, ArtifactStore store) {
         this.prompts = prompts;
-        this.video = video;
-        leftOut = Optional.ofNullable(Coverage.of(video, store).ignored());
+        leftOut = Optional.ofNullable(Coverage.of(prompts.video, store).ignored());
     }
 
     /** Called once. */
-    public List<Track> process(List<Track> tracks, MaskSpill spill, Runnable alive) {
-        lastId = IntStream.concat(tracks.stream().mapToInt(Track::id), IntStream.of(prompts.lastId()))
-                .max()
-                .orElse(0);
+    List<Track> process(List<Track> tracks, MaskSpill spill, StepProgress progress) {
+        lastId = tracks.stream().map(Track::id).reduce(prompts.lastId(), Math::max);
         MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
         TrackSheet sheet = new TrackSheet(spill);
-        video.labelled().frames().forEach(frame -> {
+        prompts.video.labelled().frames().forEach(frame -> {
             write(frame, new ArrayList<>(masks.at(frame)), sheet);
-            alive.run();
+            progress.finished(0);
         });
         return sheet.tracks().stream()
-                .map(track ->
-                        checked.contains(track.id()) ? track.scored(1) : track.scored(Math.min(track.score(), 0.99)))
+                .map(track -> track.scored(checked.contains(track.id()) ? 1 : Math.min(track.score(), 0.99)))
                 .map(track -> track.childOf(prompts.parent(track.id())))
                 .toList();
     }
@@ -76,13 +69,11 @@ public final class GivenMasks {
         }
 
         for (MasksByFrame.Seen<Track> seen : others) {
-            Rle mask = seen.pixels();
+            Rle rest = seen.pixels().without(exact);
+            TrackMask mask = new TrackMask(frame, rest, seen.mask().score());
             TrackClass named = seen.track().named();
             // The class of a prompt is no guess of a model, so it has no score.
-            sheet.add(
-                    seen.track().id(),
-                    named == null ? null : new TrackClass(named.name(), null),
-                    new TrackMask(frame, mask.without(exact), seen.mask().score()));
+            sheet.add(seen.track().id(), named == null ? null : new TrackClass(named.name(), null), mask);
         }
     }
 }

@@ -6,27 +6,42 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.propose.prompts.ViewPrompts.Prompt;
+import io.flowcut.activities.segment.DetectionMasksStep;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.segment.sam.BoxSegmenter;
+import io.flowcut.activities.segment.sam.Click;
+import io.flowcut.activities.segment.sam.ClickTracker;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.IdentityAnchors;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
-import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.View;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Proposes the labels that a model learns from, in their own frames alone. Beside that model, they give its tracks their numbers and classes.
@@ -43,10 +58,9 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
     static GivenProposer of(PipelineConfig config, ModelRuntime runtime) {
         boolean exact =
                 config.prompts().labels().map(PromptsConfig.Labels::exact).orElse(true);
-        return new GivenProposer(
-                config,
-                runtime,
-                exact ? KeyFrameSegmenter.ofMasks(runtime) : KeyFrameSegmenter.ofBoxes(config.outline(), runtime));
+        KeyFrameSegmenter sam =
+                exact ? KeyFrameSegmenter.ofMasks(runtime) : KeyFrameSegmenter.ofBoxes(config.outline(), runtime);
+        return new GivenProposer(config, runtime, sam);
     }
 
     /** The frames of a video whose prompts are taken to have all objects. */
@@ -65,24 +79,19 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
 
     @Override
     public List<Stage> stages() {
-        return List.of(Stage.of(
-                        STAGE,
-                        Stage.Scope.VIDEO,
-                        sam.sam().isPresent() ? TaskQueues.GPU : TaskQueues.CPU,
-                        (keys, chunk) -> List.of(key(keys, chunk)),
-                        this::segment)
-                .reading(config.prompts())
-                .using(sam.models()));
+        String queue = sam.sam().isPresent() ? TaskQueues.GPU : TaskQueues.CPU;
+        Stage stage =
+                Stage.of(STAGE, Stage.Scope.VIDEO, queue, (keys, chunk) -> List.of(key(keys, chunk)), this::segment);
+        return List.of(stage.reading(config.prompts()).using(sam.models()));
     }
 
     /** The tracks of the whole video are stored together. */
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
+        Optional<String> prompts =
+                config.prompts().labels().map(labels -> labels.stored().sha256());
         return StepKey.of(STAGE, VERSION)
-                .input(config.prompts()
-                        .labels()
-                        .map(labels -> labels.stored().sha256())
-                        .orElse(""))
+                .input(prompts.orElse(""))
                 .input(keys.video().digest())
                 .input(sam.identity());
     }
@@ -123,31 +132,86 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
                 return found;
             }
             List<Track> given = JsonLines.read(host.store(), StoredJson.require(host.store(), key), Track.class);
-            try (VideoPrompts prompts = prompts(keys, host, progress)) {
-                int lastIdentity = prompts.lastId();
-                return new IdentityAnchors(given, found, id -> id <= lastIdentity)
-                        .process(spill, () -> frames.finished(0));
+            try (VideoPrompts prompts = VideoPrompts.ofView(keys.video(), host.store(), progress)) {
+                int lastId = prompts.lastId();
+                return new IdentityAnchors(given, found, id -> id <= lastId).process(spill, () -> frames.finished(0));
             }
         }));
     }
 
-    private static VideoPrompts prompts(VideoKeys keys, Host host, StepProgress progress) {
-        return new VideoPrompts(VideoIndex.whole(keys.video(), host.store()), host.store(), progress);
-    }
-
     private StepStats segment(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
-        StepKey key = key(keys, video);
         try (SharedTime.Share time = SharedTime.PROCESS.begin();
                 MaskSpill spill = MaskSpill.beside(host.store(), progress)) {
             List<Track> tracks = List.of();
             if (config.prompts().labels().isPresent()) {
-                try (VideoPrompts prompts = prompts(keys, host, progress)) {
-                    tracks = new PromptedFrames(keys.video(), host, runtime, sam.sam(), key)
-                            .process(prompts, spill, progress);
+                try (VideoPrompts prompts = VideoPrompts.ofView(keys.video(), host.store(), progress)) {
+                    tracks = tracks(prompts, keys, host, spill, progress.tally("prompted frames segmented"));
                 }
             }
-            host.store().link(key.hex(), JsonLines.store(host.store(), tracks));
+            host.store().link(key(keys, video).hex(), JsonLines.store(host.store(), tracks));
             return new StepStats(STAGE, video.size(), 0, time.seconds());
+        }
+    }
+
+    /**
+     * The prompts as tracks that have masks in the prompted frames alone, in frames and pixels of the whole video. Each object without an identity is
+     * a track, with a number above the identities. What SAM makes of a frame is stored, so that a kill costs one frame.
+     */
+    private List<Track> tracks(VideoPrompts given, VideoKeys keys, Host host, MaskSpill spill, StepProgress done) {
+        VideoInfo video = keys.video();
+        View view = View.ofView(video, host.store());
+        ViewPrompts prompts = new ViewPrompts(given, view, WorkingFrames.of(video));
+        TrackSheet sheet = new TrackSheet(spill);
+        StepKey key = key(keys, keys.wholeVideo());
+        int last = given.lastId();
+        try (FrameSource source = host.videos().apply(video)) {
+            for (int frame : prompts.frames()) {
+                // GivenMasks adds the others, pixel for pixel.
+                List<Prompt> open = prompts.at(frame).stream()
+                        .filter(prompt -> prompt.isVisible() && prompt.object().boxOnly())
+                        .toList();
+                if (open.isEmpty() || sam.sam().isEmpty()) {
+                    continue;
+                }
+                String own = key.input("frame " + frame).hex();
+                Supplier<Rle[]> compute = () -> masks(source.read(frame), open, done);
+                Rle[] masks = StoredJson.computeIfAbsent(host.store(), own, Rle[].class, compute);
+                for (int i = 0; i < masks.length; i++) {
+                    Identity identity = open.get(i).identity();
+                    String category = open.get(i).object().category();
+                    Rle mask = view.inWhole(masks[i].resized(video.width(), video.height()), frame);
+                    int id = Identity.isGiven(identity) ? identity.number() : ++last;
+                    TrackClass named = category == null ? null : new TrackClass(category, null);
+                    sheet.add(id, named, new TrackMask(prompts.wholeFrame(frame), mask, DetectionMasksStep.GIVEN_BOX));
+                }
+            }
+        }
+        return new GivenMasks(given, host.store()).process(sheet.tracks(), spill, done);
+    }
+
+    /** The masks that SAM makes of boxes and points. */
+    private Rle[] masks(RgbImage image, List<Prompt> open, StepProgress done) {
+        String model = sam.sam().orElseThrow();
+        List<BoxSegmenter.Boxed> boxes = open.stream()
+                .filter(prompt -> prompt.points().isEmpty())
+                .map(prompt -> prompt.object().mask().box())
+                .map(box -> new BoxSegmenter.Boxed(box, box))
+                .toList();
+        try (BoxSegmenter boxed = new BoxSegmenter(runtime, model);
+                ClickTracker clicked = new ClickTracker(runtime, model, any -> image, image.width(), image.height())) {
+            Iterator<Rle> ofBoxes = boxed.ofObjects(image, boxes).iterator();
+            Rle[] masks = new Rle[open.size()];
+            for (int i = 0; i < masks.length; i++) {
+                List<Click> points = open.get(i).points();
+                ClickTracker.Clicks clicks = new ClickTracker.Clicks(0, points, List.of(), Optional.empty(), 0);
+                masks[i] = points.isEmpty()
+                        ? ofBoxes.next()
+                        : clicked.mask(clicks, /* quick= */ false)
+                                .map(ClickTracker.Answer::mask)
+                                .orElseGet(() -> Rle.empty(image.width(), image.height()));
+                done.finished(0);
+            }
+            return masks;
         }
     }
 }

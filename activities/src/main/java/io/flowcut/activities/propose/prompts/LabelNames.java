@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.prompts;
 
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -8,13 +9,11 @@ import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the video that an image of some labels belongs to, by the names in its path. */
 final class LabelNames {
@@ -33,17 +32,15 @@ final class LabelNames {
 
     private static final Pattern FRAME = Pattern.compile("(?i)((^|[-_. ]+)(frame|image|img|f))?[-_. ]*\\d+$");
 
-    /** Stands for a name that several videos have. */
-    private static final List<Integer> SEVERAL = List.of();
-
     private final FileSystem files;
     private final List<VideoSource> videos;
     private final StepProgress progress;
 
-    /** Places in the list of videos. One file is there several times if several of its ranges are labelled. */
+    /** Places in the list of videos, which has a file once for each of its ranges. A name that several files have has none. */
     private final Map<String, List<Integer>> byName = new HashMap<>();
 
-    private @Nullable Map<String, List<Integer>> byFrame;
+    /** The folders are listed only if some image is not named after its video. */
+    private final Supplier<Map<String, List<Integer>>> byFrame = Suppliers.memoize(this::listFrames)::get;
 
     LabelNames(FileSystem files, List<VideoSource> videos, StepProgress progress) {
         this.progress = progress.tally("folders of frames listed");
@@ -52,23 +49,20 @@ final class LabelNames {
         for (int i = 0; i < videos.size(); i++) {
             Location place = Location.of(videos.get(i).uri());
             String name = key(place.name());
-
-            for (String key : new HashSet<>(List.of(
-                    key(videos.get(i).videoId()), name, key(place.parent().name()) + "/" + name))) {
-                put(byName, key, i);
-            }
+            put(byName, key(videos.get(i).videoId()), i);
+            put(byName, name, i);
+            put(byName, key(place.parent().name()) + "/" + name, i);
         }
     }
 
     private void put(Map<String, List<Integer>> index, String key, int video) {
+        List<Integer> places = index.computeIfAbsent(key, none -> new ArrayList<>(List.of(video)));
         String uri = videos.get(video).uri();
-        index.merge(key, List.of(video), (before, added) -> {
-            boolean sameFile =
-                    !before.isEmpty() && videos.get(before.get(0)).uri().equals(uri);
-            return sameFile
-                    ? Stream.concat(before.stream(), added.stream()).distinct().toList()
-                    : SEVERAL;
-        });
+        if (places.isEmpty() || !videos.get(places.get(0)).uri().equals(uri)) {
+            places.clear();
+        } else if (!places.contains(video)) {
+            places.add(video);
+        }
     }
 
     /** A file name without what tools append to it. */
@@ -88,17 +82,10 @@ final class LabelNames {
                 UPLOAD.matcher(image.name()).replaceFirst(""), image.frame(), image.width(), image.height());
     }
 
-    static boolean isSeparator(char character) {
-        return "-_. ".indexOf(character) >= 0;
-    }
-
     /** Tools replace the characters of a name that they do not like. */
     private static String key(String name) {
-        return VIDEO_ENDING
-                .matcher(plain(name))
-                .replaceFirst("")
-                .toLowerCase(Locale.ROOT)
-                .replaceAll("[^\\p{L}\\p{N}]+", "-");
+        String stem = VIDEO_ENDING.matcher(plain(name)).replaceFirst("");
+        return stem.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]+", "-");
     }
 
     /** What all images of one video have in common. It names labels that fit no video. */
@@ -127,35 +114,31 @@ final class LabelNames {
         for (int i = names.size() - 1; i >= 0; i--) {
             String name = key(names.get(i));
             List<Integer> found = byName.getOrDefault(
-                    i > 0 ? key(names.get(i - 1)) + "/" + name : "", byName.getOrDefault(name, SEVERAL));
+                    i > 0 ? key(names.get(i - 1)) + "/" + name : "", byName.getOrDefault(name, List.of()));
             if (!found.isEmpty()) {
                 return found;
             }
         }
-        return image.frame() < 0 ? frames().getOrDefault(last, SEVERAL) : SEVERAL;
+        return image.frame() < 0 ? byFrame.get().getOrDefault(last, List.of()) : List.of();
     }
 
-    /** The folders are listed only if some image is not named after its video. */
-    private Map<String, List<Integer>> frames() {
-        if (byFrame == null) {
-            Map<String, List<Integer>> found = new HashMap<>();
-            for (int i = 0; i < videos.size(); i++) {
-                int video = i;
-                progress.finished(0);
-                Location folder = Location.of(videos.get(i).uri());
-                if (files.isFolder(folder)) {
-                    files.list(folder, frame -> {
-                        String name = plain(frame.location().name());
-                        // A bare number tells nothing of its video.
-                        if (!FRAME.matcher(name).matches()) {
-                            put(found, name, video);
-                        }
-                        put(found, videos.get(video).videoId() + "_" + name, video);
-                    });
-                }
+    private Map<String, List<Integer>> listFrames() {
+        Map<String, List<Integer>> found = new HashMap<>();
+        for (int i = 0; i < videos.size(); i++) {
+            int video = i;
+            progress.finished(0);
+            Location folder = Location.of(videos.get(i).uri());
+            if (files.isFolder(folder)) {
+                files.list(folder, frame -> {
+                    String name = plain(frame.location().name());
+                    // A bare number tells nothing of its video.
+                    if (!FRAME.matcher(name).matches()) {
+                        put(found, name, video);
+                    }
+                    put(found, videos.get(video).videoId() + "_" + name, video);
+                });
             }
-            byFrame = found;
         }
-        return byFrame;
+        return found;
     }
 }

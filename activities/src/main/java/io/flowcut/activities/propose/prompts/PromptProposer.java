@@ -1,40 +1,57 @@
 package io.flowcut.activities.propose.prompts;
 
+import io.flowcut.activities.base.step.Records;
+import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.Identity;
+import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
+import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.View;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** Proposes the labels that the user has, in their own frames and in key frames between them. */
+/** Proposes the labels that the user has: as they were given, and in the key frames between as boxes that were carried there or masks that SAM followed. */
 public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFrameSegmenter segmenter)
         implements Proposer {
+
+    /** To be raised whenever the same prompts and frames give other objects. */
+    private static final int VERSION = 2;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.plan().has(Plan.Proposer.PROMPTS)) {
             return Optional.empty();
         }
         ModelRuntime runtime = networks.runtime();
-        return Optional.of(
-                config.prompts().learn()
-                        ? GivenProposer.of(config, runtime)
-                        : new PromptProposer(config, runtime, KeyFrameSegmenter.ofBoxes(config.outline(), runtime)));
+        if (config.prompts().learn()) {
+            return Optional.of(GivenProposer.of(config, runtime));
+        }
+        return Optional.of(new PromptProposer(config, runtime, KeyFrameSegmenter.ofBoxes(config.outline(), runtime)));
     }
 
     /** Refuses prompts that do not fit their video. */
@@ -53,9 +70,18 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
                         .reading(config.prompts()));
     }
 
+    /** The key of the shots covers the flow as well. */
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        return PromptStep.key(keys, segmenter.identity(), chunk);
+        return key(keys.video()).input(keys.shots().hex()).frames(chunk);
+    }
+
+    /** What everything of the stage depends on. */
+    private StepKey key(VideoInfo video) {
+        return StepKey.of(Step.PROMPTS.label(), VERSION)
+                .input(video.source().prompts().orElseThrow().stored())
+                .input(video.digest())
+                .input(segmenter.identity());
     }
 
     @Override
@@ -77,13 +103,54 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     @Override
     public List<Track> withGivenMasks(
             List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, StepProgress progress) {
-        StepProgress frames = progress.tally("frames combined");
         try (VideoPrompts prompts = new VideoPrompts(video, store, progress)) {
-            return new GivenMasks(prompts, video, store).process(tracks, spill, () -> frames.finished(0));
+            return new GivenMasks(prompts, store).process(tracks, spill, progress.tally("frames combined"));
         }
     }
 
-    private StepStats follow(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
-        return new PromptStep(keys, host, runtime, segmenter).process(progress);
+    /** Stores the records of all chunks. */
+    private StepStats follow(VideoKeys keys, FrameRange all, Host host, StepProgress progress) {
+        ArtifactStore store = host.store();
+        VideoInfo video = keys.video();
+        List<Integer> shots = new Shots(store, keys).starts();
+        try (VideoMotion motions = new VideoMotion(keys.records(store, 0, keys::coarseFlow));
+                VideoPrompts given = VideoPrompts.ofView(video, store, progress)) {
+            ViewPrompts prompts = new ViewPrompts(given, View.ofView(video, store), WorkingFrames.of(video));
+            StepProgress planned = progress.tally("frames with prompts read");
+            Schedule schedule = new Schedule(
+                    prompts, VideoIndex.seconds(video, store), shots, video.frames(), () -> planned.finished(0));
+            FollowedMasks followed =
+                    new FollowedMasks(schedule, video, host, this, key(video).input(shots.toString()));
+            double seconds = followed.process(progress);
+            try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+                CarriedBoxes carried = new CarriedBoxes(schedule, motions);
+                StepProgress written = progress.counting("frames prompted", video.frames());
+                for (FrameRange chunk : keys.chunks()) {
+                    store.write(key(keys, chunk).hex(), out -> {
+                        for (int frame = chunk.first(); frame < chunk.end(); frame++) {
+                            Records.append(out, record(frame, schedule, carried, followed));
+                        }
+                    });
+                    written.finished(chunk.end());
+                }
+                return new StepStats(Step.PROMPTS.label(), video.frames(), 0, seconds + time.seconds());
+            }
+        }
+    }
+
+    /** Each object of a frame once. Points are replaced by the mask that SAM made of them. */
+    private static byte[] record(int frame, Schedule schedule, CarriedBoxes carried, FollowedMasks followed) {
+        List<FrameObject> objects = new ArrayList<>();
+        schedule.prompts.at(frame).stream()
+                .filter(prompt -> prompt.points().isEmpty())
+                .forEach(prompt -> objects.add(prompt.object()));
+        objects.addAll(carried.at(frame));
+        objects.addAll(followed.at(frame));
+        Set<Identity> taken = new HashSet<>();
+        objects.removeIf(object -> object.mask().area() == 0 || !taken.add(object.identity()));
+        boolean partial = !schedule.keyFrames.get(frame);
+        VideoInfo worked = schedule.prompts.worked;
+        FrameObjects found = new FrameObjects(frame, worked.width(), worked.height(), objects, partial);
+        return new KeyFrameCodec().encode(partial && objects.isEmpty() ? Optional.empty() : Optional.of(found));
     }
 }

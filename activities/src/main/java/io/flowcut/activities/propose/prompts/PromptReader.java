@@ -28,8 +28,10 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -38,7 +40,6 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,27 +70,23 @@ public final class PromptReader {
      * @throws FlowCutException of type BadInput when labels are malformed, or fit none of their videos
      */
     public List<VideoSource> process(List<VideoSource> videos, Map<String, String> own) {
+        String usual = config.prompts().path();
         Map<String, List<VideoSource>> byPath = videos.stream()
                 .collect(Collectors.groupingBy(
-                        video -> own.getOrDefault(
-                                video.videoId(), config.prompts().path()),
-                        LinkedHashMap::new,
-                        Collectors.toList()));
+                        video -> own.getOrDefault(video.videoId(), usual), LinkedHashMap::new, Collectors.toList()));
         byPath.remove("");
-        ReadOptions options = ReadOptions.parse(
-                "prompts.format",
-                config.prompts().format(),
-                ClassDefinitions.Definition.names(wanted),
-                "--prompts-format ");
+        List<String> classes = ClassDefinitions.Definition.names(wanted);
+        ReadOptions options =
+                ReadOptions.parse("prompts.format", config.prompts().format(), classes, "--prompts-format ");
         Set<List<String>> places =
                 videos.stream().map(video -> Location.of(video.uri()).names()).collect(Collectors.toSet());
+        Predicate<Location> isVideo = folder -> places.contains(folder.names());
         Map<String, VideoSource> prompted = new HashMap<>();
         byPath.forEach((path, some) -> {
             try (LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 Location place = Location.of(path);
-                Predicate<Location> isVideo = folder -> places.contains(folder.names());
-                LabelSet.with(storage, place, options, isVideo, progress, labels -> read(place, labels, some, spill))
-                        .forEach(video -> prompted.put(video.videoId(), video));
+                prompted.putAll(LabelSet.with(
+                        storage, place, options, isVideo, progress, labels -> read(place, labels, some, spill)));
             }
         });
         return videos.stream()
@@ -102,46 +99,35 @@ public final class PromptReader {
         return summaries;
     }
 
-    private List<VideoSource> read(Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
+    /** Those of the videos that get prompts, by their ids. */
+    private Map<String, VideoSource> read(Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
         Map<List<Integer>, VideoLabels> fitting = byVideo(place, labels, videos, spill);
         Map<String, String> classes = classes(place, labels, fitting.values());
-        // A number 0 anywhere shows how all videos are counted, and Roboflow counts its samples from 0.
-        boolean fromZero = fitting.values().stream()
-                .anyMatch(given -> given.lowestNumber() == 0
-                        || given.images().values().stream()
-                                .limit(1)
-                                .anyMatch(one ->
-                                        LabelNames.isRoboflowSample(one.image().name())));
+        // One video shows how all are counted.
+        boolean fromZero = fitting.values().stream().anyMatch(VideoLabels::countsFromZero);
         OptionalInt firstFrame = labels.firstFrame().isEmpty() && fromZero ? OptionalInt.of(0) : labels.firstFrame();
         FrameSteps steps = new FrameSteps(storage, config.prompts(), labels, progress);
-        Map<Integer, PromptsConfig.Labels> stored = new HashMap<>();
+        Map<String, VideoSource> prompted = new HashMap<>();
         fitting.forEach((places, given) -> {
             Optional<IntUnaryOperator> frames = steps.of(videos.get(places.get(0)), given, firstFrame);
             // Where its own numbers show that, the others' are left out of its prompts, and so of its keys.
-            OptionalInt usual = given.lowestNumber() == 0 ? labels.firstFrame() : firstFrame;
-            PromptsConfig.Labels ofVideo = store(place, labels, given, classes, frames, usual);
-            places.forEach(video -> stored.put(video, ofVideo));
+            OptionalInt usual = given.lowestNumber == 0 ? labels.firstFrame() : firstFrame;
+            PromptsConfig.Labels own = store(place, labels, given, classes, frames, usual);
+            places.stream().map(videos::get).forEach(video -> prompted.put(video.videoId(), video.with(own)));
         });
-        // Its probe skips a video without labels, and says why.
-        Optional<PromptsConfig.Labels> none = !config.prompts().learn()
-                        && (config.plan().proposers().equals(List.of(Plan.Proposer.PROMPTS))
-                                || !config.prompts().given())
-                ? Optional.of(
-                        store(place, labels, new VideoLabels(spill), classes, Optional.empty(), labels.firstFrame()))
-                : Optional.empty();
-        String counted = config.prompts().firstFrame().equals("auto")
-                ? firstFrame.stream().mapToObj(String::valueOf).findAny().orElse("")
-                : config.prompts().firstFrame();
-        summaries.add(labels.summary(Stream.concat(
-                        counted.isEmpty() ? Stream.empty() : Stream.of("frames from " + counted),
-                        steps.decisions().stream())
-                .toList()));
-        return IntStream.range(0, videos.size())
-                .mapToObj(i -> Optional.ofNullable(stored.get(i))
-                        .or(() -> none)
-                        .map(videos.get(i)::with)
-                        .orElse(videos.get(i)))
-                .toList();
+        PromptsConfig prompts = config.prompts();
+        if (!prompts.learn()
+                && (config.plan().proposers().equals(List.of(Plan.Proposer.PROMPTS)) || !prompts.given())) {
+            // Its probe skips a video without labels, and says why.
+            PromptsConfig.Labels none =
+                    store(place, labels, new VideoLabels(spill), classes, Optional.empty(), labels.firstFrame());
+            videos.forEach(video -> prompted.putIfAbsent(video.videoId(), video.with(none)));
+        }
+        List<String> decisions = new ArrayList<>();
+        FrameSteps.firstFrame(prompts, firstFrame).ifPresent(first -> decisions.add("frames from " + first));
+        decisions.addAll(steps.decisions);
+        summaries.add(labels.summary(decisions));
+        return prompted;
     }
 
     /** The labels that have objects, by the places of their videos in the list. */
@@ -149,54 +135,52 @@ public final class PromptReader {
             Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
         LabelNames names = new LabelNames(storage.files(), videos, progress);
         Map<List<Integer>, VideoLabels> fitting = new LinkedHashMap<>();
-        Map<String, VideoLabels> others = new TreeMap<>();
+        NavigableMap<String, VideoLabels> others = new TreeMap<>();
         Map<String, VideoLabels> byImage = new HashMap<>();
-        labels.read((file, label) -> byImage.computeIfAbsent(label.image().name(), name -> {
-                    List<Integer> found = names.of(label.image());
-                    return found.isEmpty()
-                            ? others.computeIfAbsent(LabelNames.group(label.image()), none -> new VideoLabels(spill))
-                            : fitting.computeIfAbsent(found, none -> new VideoLabels(spill));
-                })
-                .add(file, label));
-        others.values().removeIf(given -> given.objects() == 0);
-        if (fitting.isEmpty()
-                && others.size() == 1
-                && videos.stream().map(VideoSource::uri).distinct().count() == 1) {
-            fitting.put(
-                    IntStream.range(0, videos.size()).boxed().toList(),
-                    others.remove(others.keySet().iterator().next()));
+        labels.read((file, label) -> {
+            VideoLabels given = byImage.computeIfAbsent(label.image().name(), name -> {
+                List<Integer> found = names.of(label.image());
+                return found.isEmpty()
+                        ? others.computeIfAbsent(LabelNames.group(label.image()), none -> new VideoLabels(spill))
+                        : fitting.computeIfAbsent(found, none -> new VideoLabels(spill));
+            });
+            given.add(file, label);
+        });
+        others.values().removeIf(given -> given.objects == 0);
+        boolean oneFile = videos.stream().map(VideoSource::uri).distinct().count() == 1;
+        if (fitting.isEmpty() && others.size() == 1 && oneFile) {
+            List<Integer> all = IntStream.range(0, videos.size()).boxed().toList();
+            fitting.put(all, others.pollFirstEntry().getValue());
         }
-        fitting.values().removeIf(given -> given.objects() == 0);
+        fitting.values().removeIf(given -> given.objects == 0);
         String unfit = FolderListing.some(
                 others.keySet().stream().map(name -> "\"" + name + "\"").toList(), LISTED);
-        if (fitting.isEmpty()) {
-            throw FlowCutException.badInput(
-                    place,
-                    others.isEmpty()
-                            ? "no object is labelled there; left out: "
-                                    + labels.summary(List.of()).leftOutInWords()
-                            : "the labels of " + unfit
-                                    + " fit no video; name the files or their folders as the videos are named, such as "
-                                    + videos.get(0).videoId());
+        if (fitting.isEmpty() && others.isEmpty()) {
+            String leftOut = labels.summary(List.of()).leftOutInWords();
+            throw FlowCutException.badInput(place, "no object is labelled there; left out: " + leftOut);
+        } else if (fitting.isEmpty()) {
+            String advice = "name the files or their folders as the videos are named, such as "
+                    + videos.get(0).videoId();
+            throw FlowCutException.badInput(place, "the labels of " + unfit + " fit no video; " + advice);
         }
         if (!others.isEmpty()) {
             LOG.warn("{}: the labels of {} fit no video, and are not used", place, FlowCutException.oneLine(unfit));
         }
-        others.values().forEach(given -> labels.counter().leaveOut("objects that fit no video", given.objects()));
+        others.values().forEach(given -> labels.counter().leaveOut("objects that fit no video", given.objects));
         return fitting;
     }
 
-    private static Stream<String> listed(LabelSet labels) {
-        return labels.classes().stream().filter(name -> !name.equals(ClassNames.NONE));
+    /** The classes that the files list, and then those that only their objects have. */
+    private static List<String> known(LabelSet labels, Collection<VideoLabels> all) {
+        Set<String> known = new LinkedHashSet<>(labels.classes());
+        known.remove(ClassNames.NONE);
+        all.stream().flatMap(given -> given.classes.stream()).sorted().forEach(known::add);
+        return List.copyOf(known);
     }
 
     /** The class of the output for each class of the labels that is wanted. */
     private Map<String, String> classes(Location place, LabelSet labels, Collection<VideoLabels> all) {
-        List<String> known = Stream.concat(
-                        listed(labels),
-                        all.stream().flatMap(given -> given.classes().stream()).sorted())
-                .distinct()
-                .toList();
+        List<String> known = known(labels, all);
         ClassNames.check(known, place.toString());
         if (wanted.isEmpty() || known.isEmpty()) {
             return known.stream().collect(Collectors.toMap(name -> name, name -> name));
@@ -217,18 +201,17 @@ public final class PromptReader {
             Map<String, String> classes,
             Optional<IntUnaryOperator> frames,
             OptionalInt usualFirstFrame) {
-        given.twice().ifPresent(files -> {
+        if (given.twice.isPresent()) {
+            String advice = "name only one of them, and export without augmentation";
             throw FlowCutException.badInput(
-                    place,
-                    files
-                            + " label the same frames of one video; name only one of them, and export without augmentation");
-        });
+                    place, given.twice.get() + " label the same frames of one video; " + advice);
+        }
         ArtifactStore store = storage.artifacts();
         StepProgress written = progress.tally("labels stored");
         Set<Label.Image> labelled = new HashSet<>();
         Set<Shape.Kind> kinds = EnumSet.noneOf(Shape.Kind.class);
         try (JsonLines lines = new JsonLines(store)) {
-            given.labels().forEach(label -> {
+            given.labels.forEach(label -> {
                 Label.Image named = label.image();
                 Label.Image image = frames.map(frame -> new Label.Image(
                                 "", frame.applyAsInt(FrameNumbers.number(named)), named.width(), named.height()))
@@ -251,30 +234,23 @@ public final class PromptReader {
             });
             labels.counter().addFrames(labelled.size());
             PromptsConfig prompts = config.prompts();
+            OptionalInt chosenFirstFrame = FrameSteps.firstFrame(prompts, OptionalInt.empty());
+            boolean all = wanted.isEmpty() || classes.isEmpty();
             StoredPrompts stored = new StoredPrompts(
                     lines.commit(),
-                    wanted.isEmpty() || classes.isEmpty()
-                            ? Stream.concat(listed(labels), given.classes().stream())
-                                    .distinct()
-                                    .toList()
-                            : ClassDefinitions.Definition.names(wanted),
-                    frames.isPresent()
-                            ? 0
-                            : prompts.firstFrame().equals("auto") ? -1 : Integer.parseInt(prompts.firstFrame()),
+                    all ? known(labels, List.of(given)) : ClassDefinitions.Definition.names(wanted),
+                    frames.isPresent() ? 0 : chosenFirstFrame.orElse(-1),
                     usualFirstFrame.orElse(-1),
                     prompts.size(),
                     labels.marksOutside(),
-                    given.file().map(labels::parents).orElse(Map.of()));
+                    given.file.map(labels::parents).orElse(Map.of()));
             // A mask of a frame that --fps leaves out is only a box for the nearest one.
             boolean exact = prompts.learn()
                     && config.footage().fps() == FootageConfig.DEFAULT.fps()
                     && Set.of(Shape.Kind.MASK, Shape.Kind.POLYGONS).containsAll(kinds);
+            boolean hasParents = !stored.parents().isEmpty();
             return new PromptsConfig.Labels(
-                    place.name(),
-                    StoredJson.write(store, stored),
-                    !given.classes().isEmpty(),
-                    exact,
-                    !stored.parents().isEmpty());
+                    place.name(), StoredJson.write(store, stored), !given.classes.isEmpty(), exact, hasParents);
         }
     }
 }

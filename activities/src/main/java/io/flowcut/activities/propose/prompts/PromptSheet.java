@@ -56,12 +56,11 @@ public final class PromptSheet {
             List<Integer> labelled = prompts.frames().subSet(range.first(), range.end()).stream()
                     .filter(frame -> !prompts.at(frame).isEmpty())
                     .toList();
-            IntStream.range(0, COLUMNS)
-                    .map(i -> labelled.get(i * (labelled.size() - 1) / (COLUMNS - 1)))
-                    .distinct()
-                    .forEach(frame -> sheet.add(
-                            drawn(frames.read(frame), prompts.at(frame), video),
-                            source.videoId() + ", frame " + frame));
+            IntStream shown =
+                    IntStream.range(0, COLUMNS).map(i -> labelled.get(i * (labelled.size() - 1) / (COLUMNS - 1)));
+            for (int frame : shown.distinct().toArray()) {
+                sheet.add(drawn(frames.read(frame), prompts.at(frame), video), source.videoId() + ", frame " + frame);
+            }
             empty = false;
             return labelled.get(0);
         }
@@ -86,9 +85,9 @@ public final class PromptSheet {
         Map<Box, String> names = new LinkedHashMap<>();
         for (VideoPrompts.Given object : objects) {
             Box whole = object.pixels().box();
-            Box box = new Box(
-                    (int) (scale * whole.left()), (int) (scale * whole.top()), (int) (scale * whole.width()), (int)
-                            (scale * whole.height()));
+            int left = (int) (scale * whole.left());
+            int top = (int) (scale * whole.top());
+            Box box = new Box(left, top, (int) (scale * whole.width()), (int) (scale * whole.height()));
             if (object.kind() == Shape.Kind.BOX) {
                 graphics.drawRect(box.left(), box.top(), box.width(), box.height());
             }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.prompts;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.base.storage.Storage;
@@ -14,6 +15,7 @@ import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,12 @@ import java.util.stream.IntStream;
  * only the images tell their frames. Some of them are compared with all frames, at a small size. That gives the step between the samples, and
  * each image is then looked for near its place.
  */
-final class SampledFrames implements AutoCloseable {
+record SampledFrames(
+        NavigableMap<Integer, LabelFile> images,
+        FrameSource video,
+        int length,
+        SpillFile spill,
+        StepProgress progress) {
     private static final int WIDTH = 96;
     private static final int HEIGHT = 72;
 
@@ -50,12 +57,8 @@ final class SampledFrames implements AutoCloseable {
     /** Frames on either side of its place in which an image is looked for. */
     private static final int REACH = 8;
 
-    private final FrameSource video;
-    private final int length;
-    private final NavigableMap<Integer, LabelFile> images;
-    private final StepProgress progress;
-    private final SpillFile spill;
-    private final Map<Integer, byte[]> probes = new TreeMap<>();
+    /** An image that is compared with all frames, and its distance from each. */
+    private record Probe(int number, byte[] image, float[] distances) {}
 
     /** Sample {@code n} is frame {@code offset + n * step}, but where its image was found beside that. */
     record Sampling(double offset, double step, Map<Integer, Integer> found) {
@@ -71,56 +74,60 @@ final class SampledFrames implements AutoCloseable {
 
     /**
      * @param images by their numbers; at least one
+     * @return empty where the images are not found in the video, as when they are cropped or augmented
      * @throws FlowCutException of type BadInput when the video or an image cannot be read
      */
-    SampledFrames(Storage storage, VideoSource source, NavigableMap<Integer, LabelFile> images, StepProgress progress) {
-        this.images = images;
-        this.progress = progress.tally("frames compared with the labelled images");
-        List<Integer> numbers = List.copyOf(images.keySet());
-        for (int i = 0; i < PROBES; i++) {
-            probes.computeIfAbsent(numbers.get(i * (numbers.size() - 1) / (PROBES - 1)), this::image);
-        }
+    static Optional<Sampling> find(
+            Storage storage, VideoSource source, NavigableMap<Integer, LabelFile> images, StepProgress progress) {
+        StepProgress compared = progress.tally("frames compared with the labelled images");
         // With a range, the frames are listed and not decoded.
         VideoInfo info =
-                new VideoProber(storage).probe(source.with(source.settings().between(0, 1)), this.progress);
-        length = info.frames();
-        video = WorkingFrames.toReduce(info, storage, 4 * WIDTH);
-        spill = new SpillFile(storage.artifacts().spills());
+                new VideoProber(storage).probe(source.with(source.settings().between(0, 1)), compared);
+        try (SpillFile spill = new SpillFile(storage.artifacts().spills());
+                FrameSource video = WorkingFrames.toReduce(info, storage, 4 * WIDTH)) {
+            return new SampledFrames(images, video, info.frames(), spill, compared).find();
+        }
     }
 
-    /** Empty where the images are not found in the video, as when they are cropped or augmented. */
-    Optional<Sampling> find() {
-        for (int first = 0; first <= 1; first++) {
-            int offset = -first;
-            if (probes.entrySet().stream().allMatch(probe -> shows(probe.getValue(), probe.getKey() + offset))) {
+    private Optional<Sampling> find() {
+        List<Integer> numbers = List.copyOf(images.keySet());
+        List<Probe> probes = IntStream.range(0, PROBES)
+                .map(i -> numbers.get(i * (numbers.size() - 1) / (PROBES - 1)))
+                .distinct()
+                .mapToObj(number -> new Probe(number, image(number), new float[length]))
+                .toList();
+        for (int offset : new int[] {0, -1}) {
+            if (probes.stream().allMatch(probe -> shows(probe.image, probe.number + offset))) {
                 return Optional.of(new Sampling(offset, 1, Map.of()));
             }
         }
         long[] places = new long[length];
-        Map<Integer, float[]> distances = new TreeMap<>();
-        probes.keySet().forEach(number -> distances.put(number, new float[length]));
         for (int frame = 0; frame < length; frame++) {
             byte[] small = small(video.read(frame));
             places[frame] = spill.append(small);
-            for (Map.Entry<Integer, byte[]> probe : probes.entrySet()) {
-                Objects.requireNonNull(distances.get(probe.getKey()))[frame] = distance(probe.getValue(), small);
+            for (Probe probe : probes) {
+                probe.distances[frame] = distance(probe.image, small);
             }
             progress.finished(0);
         }
-        return line(distances).flatMap(line -> refined(line, places, CLOSER * usual(distances)));
+        float[] all = Floats.concat(probes.stream().map(Probe::distances).toArray(float[][]::new));
+        Arrays.sort(all);
+        return line(probes).flatMap(line -> refined(line, places, CLOSER * all[all.length / 2]));
     }
 
     private boolean shows(byte[] image, int frame) {
         if (frame < 0 || frame >= length) {
             return false;
         }
-        return differences(image, small(video.read(frame))).allMatch(difference -> difference <= MOST_NOISE);
+        byte[] seen = small(video.read(frame));
+        return IntStream.range(0, seen.length)
+                .allMatch(i -> Math.abs((image[i] & 0xff) - (seen[i] & 0xff)) <= MOST_NOISE);
     }
 
     /** Of the lines through the nearest frames of two probes, the one that fits all probes best. */
-    private Optional<Sampling> line(Map<Integer, float[]> distances) {
+    private Optional<Sampling> line(List<Probe> probes) {
         Map<Integer, Integer> nearest = new TreeMap<>();
-        distances.forEach((number, all) -> nearest.put(number, nearest(0, length, frame -> all[frame])));
+        probes.forEach(probe -> nearest.put(probe.number, nearest(0, length, frame -> probe.distances[frame])));
         List<Sampling> lines = new ArrayList<>(List.of(new Sampling(0, 1, Map.of()), new Sampling(-1, 1, Map.of())));
         nearest.forEach((one, from) -> nearest.forEach((other, to) -> {
             // A single image has the start of the video for its partner.
@@ -133,9 +140,9 @@ final class SampledFrames implements AutoCloseable {
         }));
         return lines.stream()
                 .filter(line -> line.frame(images.lastKey()) < length + reach(line))
-                .min(Comparator.comparingDouble(line -> distances.entrySet().stream()
+                .min(Comparator.comparingDouble(line -> probes.stream()
                         .mapToDouble(
-                                probe -> probe.getValue()[near(line, probe.getKey(), frame -> probe.getValue()[frame])])
+                                probe -> probe.distances[near(line, probe.number, frame -> probe.distances[frame])])
                         .sum()));
     }
 
@@ -157,15 +164,6 @@ final class SampledFrames implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The median distance of a probe from the frames. */
-    private double usual(Map<Integer, float[]> distances) {
-        double[] all = distances.values().stream()
-                .flatMapToDouble(some -> IntStream.range(0, length).mapToDouble(frame -> some[frame]))
-                .sorted()
-                .toArray();
-        return all[all.length / 2];
-    }
-
     private Optional<Sampling> refined(Sampling line, long[] places, double most) {
         NavigableMap<Integer, Integer> found = new TreeMap<>();
         for (int number : images.keySet()) {
@@ -179,8 +177,7 @@ final class SampledFrames implements AutoCloseable {
         if (found.size() < FOUND * images.size()) {
             return Optional.empty();
         }
-        // Several lines lead to the same frames, and the one through the outermost two is the best for images without
-        // objects.
+        // Of the lines that lead to these frames, that through the outermost two suits images without objects best.
         int first = found.firstEntry().getValue();
         double step = found.size() == 1
                 ? line.step()
@@ -205,10 +202,6 @@ final class SampledFrames implements AutoCloseable {
         return grey;
     }
 
-    private static IntStream differences(byte[] one, byte[] other) {
-        return IntStream.range(0, one.length).map(i -> Math.abs((one[i] & 0xff) - (other[i] & 0xff)));
-    }
-
     private static float distance(byte[] one, byte[] other) {
         long sum = 0;
         for (int i = 0; i < one.length; i++) {
@@ -216,12 +209,5 @@ final class SampledFrames implements AutoCloseable {
             sum += (long) beyond * beyond;
         }
         return sum;
-    }
-
-    @Override
-    public void close() {
-        try (spill) {
-            video.close();
-        }
     }
 }

@@ -34,10 +34,10 @@ final class Schedule {
 
     private static final double FOLLOW_RATE = 6;
 
-    private final ViewPrompts prompts;
     private final IntToDoubleFunction seconds;
-    private final List<Leg> legs = new ArrayList<>();
-    private final BitSet keyFrames = new BitSet();
+    final ViewPrompts prompts;
+    final List<Leg> legs = new ArrayList<>();
+    final BitSet keyFrames = new BitSet();
 
     /** The last prompt of each object that may still be visible. */
     private final Map<Identity, End> open = new LinkedHashMap<>();
@@ -53,9 +53,10 @@ final class Schedule {
     /**
      * The frames on one side of a prompt.
      *
+     * @param number its place among all legs
      * @param last before {@code from} for a leg back in time; the same for points that only need their mask
      */
-    record Leg(Identity identity, int from, int last, Method method) {
+    record Leg(int number, Identity identity, int from, int last, Method method) {
         int first() {
             return Math.min(from, last);
         }
@@ -159,7 +160,7 @@ final class Schedule {
 
     private void add(End end, int last, Method method) {
         if (last != end.frame() || end.points()) {
-            legs.add(new Leg(end.identity(), end.frame(), last, method));
+            legs.add(new Leg(legs.size(), end.identity(), end.frame(), last, method));
         }
     }
 
@@ -177,14 +178,5 @@ final class Schedule {
                 keyFrames.set(fixed[i - 1] + (int) (step * length / steps));
             }
         }
-    }
-
-    /** A leg is known by its place in this list. */
-    List<Leg> legs() {
-        return legs;
-    }
-
-    BitSet keyFrames() {
-        return keyFrames;
     }
 }

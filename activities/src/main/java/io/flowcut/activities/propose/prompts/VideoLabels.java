@@ -11,21 +11,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** The labels of one video while the files are read. They lie in a temporary file. */
+/** The labels of one video while the files are read, and what {@link #add} has seen of them. They lie in a temporary file. */
 final class VideoLabels {
-    private final List<Label> labels;
-    private final Set<String> classes = new TreeSet<>();
+    /** In the order in which they were added, with images that are named without folders and endings. */
+    final List<Label> labels;
+    /** Those of its objects. */
+    final Set<String> classes = new TreeSet<>();
+    /** The images with objects whose names end with a number, by that number. */
+    final NavigableMap<Integer, Source> images = new TreeMap<>();
+    /** One of the files that have its objects. */
+    Optional<LabelFile> file = Optional.empty();
+    /** Two files that label one frame, if there are any. */
+    Optional<String> twice = Optional.empty();
+    /** Whether the name of some image does not end with a number. */
+    boolean unnumbered;
 
+    int lowestNumber = Integer.MAX_VALUE;
+    long objects;
     /** The full name of each image, by the name of its frame. */
     private final Map<String, String> names = new HashMap<>();
-
-    private final NavigableMap<Integer, Source> images = new TreeMap<>();
-    private Optional<LabelFile> last = Optional.empty();
-    private long objects;
-    private int lowestNumber = Integer.MAX_VALUE;
-    private boolean unnumbered;
-    private Optional<String> twice = Optional.empty();
 
     /** An image, and the file that labels it. */
     record Source(LabelFile file, Label.Image image) {}
@@ -47,7 +53,7 @@ final class VideoLabels {
         lowestNumber = number < 0 ? lowestNumber : Math.min(lowestNumber, number);
         if (label.shape().showsObject()) {
             objects++;
-            last = Optional.of(file);
+            this.file = Optional.of(file);
             Optional.ofNullable(label.category()).ifPresent(classes::add);
             if (image.frame() < 0 && number >= 0) {
                 images.putIfAbsent(number, new Source(file, image));
@@ -56,41 +62,9 @@ final class VideoLabels {
         labels.add(new Label(stored, label.identity(), label.category(), label.shape()));
     }
 
-    /** In the order in which they were added, with images that are named without folders and endings.  */
-    List<Label> labels() {
-        return labels;
-    }
-
-    /** One of the files that have its objects. */
-    Optional<LabelFile> file() {
-        return last;
-    }
-
-    long objects() {
-        return objects;
-    }
-
-    /** Those of its objects. */
-    Set<String> classes() {
-        return classes;
-    }
-
-    /** The images with objects whose names end with a number, by that number. */
-    NavigableMap<Integer, Source> images() {
-        return images;
-    }
-
-    int lowestNumber() {
-        return lowestNumber;
-    }
-
-    /** Whether the name of some image does not end with a number. */
-    boolean unnumbered() {
-        return unnumbered;
-    }
-
-    /** Two files that label one frame, if there are any. */
-    Optional<String> twice() {
-        return twice;
+    /** Whether it has a number 0, or samples that Roboflow took, which counts these from 0. */
+    boolean countsFromZero() {
+        Stream<Label.Image> first = images.values().stream().limit(1).map(Source::image);
+        return lowestNumber == 0 || first.map(Label.Image::name).anyMatch(LabelNames::isRoboflowSample);
     }
 }

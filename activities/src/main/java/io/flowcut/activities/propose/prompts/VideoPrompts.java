@@ -37,7 +37,7 @@ public final class VideoPrompts implements AutoCloseable {
     private static final double MOST_OUTSIDE = 0.1;
 
     private final String file;
-    private final VideoInfo video;
+    final VideoInfo video;
     private final StoredPrompts prompts;
     private final LabelSpill spill;
     private final NavigableMap<Integer, List<Label>> frames = new TreeMap<>();
@@ -79,6 +79,11 @@ public final class VideoPrompts implements AutoCloseable {
             spill.close();
             throw e;
         }
+    }
+
+    /** Those of the video that this is a view of. */
+    static VideoPrompts ofView(VideoInfo view, ArtifactStore store, StepProgress progress) {
+        return new VideoPrompts(VideoIndex.whole(view, store), store, progress);
     }
 
     private void forEach(ArtifactStore store, StepProgress read, Consumer<Label> consumer) {
@@ -149,33 +154,31 @@ public final class VideoPrompts implements AutoCloseable {
             long inARow = frames.keySet().stream()
                     .filter(frame -> frames.containsKey(frame + 1))
                     .count();
-            Stream<Integer> between = 2 * inARow >= frames.size()
-                    ? IntStream.range(frames.firstKey(), frames.lastKey()).boxed()
-                    : Stream.empty();
-            Stream.concat(listed.size() <= 2 * frames.size() ? listed.stream() : Stream.empty(), between)
-                    .toList()
-                    .forEach(frame -> frames.putIfAbsent(frame, List.of()));
+            Set<Integer> empty = new HashSet<>(listed.size() <= 2 * frames.size() ? listed : Set.of());
+            if (2 * inARow >= frames.size()) {
+                IntStream.range(frames.firstKey(), frames.lastKey()).forEach(empty::add);
+            }
+            empty.forEach(frame -> frames.putIfAbsent(frame, List.of()));
         }
     }
 
     private Shape inPixels(Label label) {
-        Label.Image image = label.image();
-        int width = image.width();
-        int height = image.height();
-        if (!prompts.size().isEmpty() && !image.normalised()) {
-            width = Integer.parseInt(prompts.size().replaceFirst("x.*", ""));
-            height = Integer.parseInt(prompts.size().replaceFirst(".*x", ""));
-        } else if (width == 0 || height == 0) {
+        FrameSize drawn = new FrameSize(label.image().width(), label.image().height());
+        boolean normalised = label.image().normalised();
+        if (!prompts.size().isEmpty() && !normalised) {
+            String[] sides = prompts.size().split("x");
+            drawn = new FrameSize(Integer.parseInt(sides[0]), Integer.parseInt(sides[1]));
+        } else if (drawn.width() == 0 || drawn.height() == 0) {
             return label.shape();
-        } else if (!image.normalised() && !new FrameSize(width, height).hasShapeOf(video.width(), video.height())) {
+        } else if (!normalised && !drawn.hasShapeOf(video.width(), video.height())) {
+            String advice =
+                    "if they are stretched, and neither cropped nor padded, say so with --prompts-size " + drawn;
             throw FlowCutException.badInput(
                     file,
-                    "drawn on images of " + width + "x" + height + ", which have another shape than the video's "
-                            + video.width() + "x" + video.height()
-                            + "; if they are stretched, and neither cropped nor padded, say so with --prompts-size "
-                            + width + "x" + height);
+                    "drawn on images of " + drawn + ", which have another shape than the video's " + video.width() + "x"
+                            + video.height() + "; " + advice);
         }
-        return label.shape().scaled((double) video.width() / width, (double) video.height() / height);
+        return label.shape().scaled((double) video.width() / drawn.width(), (double) video.height() / drawn.height());
     }
 
     /** The frames that have labels, which may say that there is no object. */
@@ -215,16 +218,14 @@ public final class VideoPrompts implements AutoCloseable {
         Map<Integer, Given> identified = new TreeMap<>();
         for (Label label : frames.getOrDefault(frame, List.of())) {
             Shape shape = label.shape();
-            Given one = new Given(
-                    label.identity() == null ? 0 : Objects.requireNonNull(ids.get(label.identity())),
-                    label.category(),
-                    shape.kind(),
-                    shape.showsObject()
-                            ? shape.pixels(video.width(), video.height())
-                            : Rle.empty(video.width(), video.height()),
-                    shape.kind() == Shape.Kind.POINTS ? shape.points() : List.of());
-            if (one.id() > 0) {
-                identified.merge(one.id(), one, VideoPrompts::joined);
+            int id = label.identity() == null ? 0 : Objects.requireNonNull(ids.get(label.identity()));
+            Rle pixels = shape.showsObject()
+                    ? shape.pixels(video.width(), video.height())
+                    : Rle.empty(video.width(), video.height());
+            List<double[]> points = shape.kind() == Shape.Kind.POINTS ? shape.points() : List.of();
+            Given one = new Given(id, label.category(), shape.kind(), pixels, points);
+            if (id > 0) {
+                identified.merge(id, one, VideoPrompts::joined);
             } else {
                 all.add(one);
             }
@@ -238,12 +239,9 @@ public final class VideoPrompts implements AutoCloseable {
         if (one.kind() != other.kind() && !(one.isMask() && other.isMask())) {
             return one.kind().compareTo(other.kind()) > 0 ? one : other;
         }
-        return new Given(
-                one.id(),
-                one.category(),
-                one.kind(),
-                one.pixels().or(other.pixels()),
-                Stream.concat(one.points().stream(), other.points().stream()).toList());
+        List<double[]> points =
+                Stream.concat(one.points.stream(), other.points.stream()).toList();
+        return new Given(one.id, one.category, one.kind, one.pixels.or(other.pixels), points);
     }
 
     @Override

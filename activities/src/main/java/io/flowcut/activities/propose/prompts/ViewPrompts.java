@@ -11,11 +11,13 @@ import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /** The labels of a video in the frames and pixels of its view. */
 final class ViewPrompts {
@@ -24,7 +26,8 @@ final class ViewPrompts {
 
     private final VideoPrompts prompts;
     private final View view;
-    private final VideoInfo worked;
+    /** The view at the size that is worked on. */
+    final VideoInfo worked;
 
     /** For each frame of the view that has labels, the frame of the whole video that they are of. */
     private final NavigableMap<Integer, Integer> frames = new TreeMap<>();
@@ -35,7 +38,7 @@ final class ViewPrompts {
      * @param object has an identity: the given one, or else one of this frame alone
      * @param points empty unless they are all that is known
      */
-    record Prompt(int frame, FrameObject object, List<Click> points) {
+    record Prompt(FrameObject object, List<Click> points) {
         Identity identity() {
             return Objects.requireNonNull(object.identity());
         }
@@ -45,7 +48,6 @@ final class ViewPrompts {
         }
     }
 
-    /** @param worked the view at the size that is worked on */
     ViewPrompts(VideoPrompts prompts, View view, VideoInfo worked) {
         this.prompts = prompts;
         this.view = view;
@@ -58,9 +60,7 @@ final class ViewPrompts {
                     && view.start(before + 1) - frame < frame - view.place(before);
             int own = later ? before + 1 : before;
             frames.merge(
-                    own,
-                    frame,
-                    (one, other) -> Math.abs(other - view.place(own)) < Math.abs(one - view.place(own)) ? other : one);
+                    own, frame, BinaryOperator.minBy(Comparator.comparingInt(one -> Math.abs(one - view.place(own)))));
         }
     }
 
@@ -90,11 +90,11 @@ final class ViewPrompts {
     List<Prompt> at(int frame) {
         Integer whole = frames.get(frame);
         List<Prompt> all = new ArrayList<>();
+        // A label of a frame that --fps leaves out only tells roughly where the object is in this one.
+        boolean own = whole != null && view.labelled().contains(whole);
+        Box region = view.region();
         for (VideoPrompts.Given given : whole == null ? List.<VideoPrompts.Given>of() : prompts.at(whole)) {
-            // A label of a frame that --fps leaves out only tells roughly where the object is in this one.
-            boolean own = view.labelled().contains(Objects.requireNonNull(whole));
             boolean exact = own && given.isMask();
-            Box region = view.region();
             List<Click> points = new ArrayList<>();
             for (double[] some : given.points()) {
                 for (int i = 0; i < some.length; i += 2) {
@@ -111,7 +111,7 @@ final class ViewPrompts {
                     given.id() > 0 ? Identity.given(given.id()) : new Identity(frame, all.size(), /* whole= */ true);
             FrameObject object =
                     new FrameObject(mask, !exact, score, ColourHistogram.NONE, identity, given.category(), null);
-            all.add(new Prompt(frame, object, points));
+            all.add(new Prompt(object, points));
         }
         return all;
     }

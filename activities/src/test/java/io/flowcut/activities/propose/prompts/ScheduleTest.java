@@ -28,8 +28,8 @@ class ScheduleTest {
                 ViewPrompts prompts = new ViewPrompts(given, View.of(info, job.storage.artifacts()), info);
                 Schedule schedule = new Schedule(
                         prompts, frame -> frame * secondsAFrame, List.of(shots), Prompted.FRAMES, () -> {});
-                keyFrames = schedule.keyFrames().toString();
-                return schedule.legs().stream()
+                keyFrames = schedule.keyFrames.toString();
+                return schedule.legs.stream()
                         .map(leg ->
                                 leg.identity().number() + " " + leg.method() + " " + leg.from() + " to " + leg.last())
                         .toList();
