@@ -34,9 +34,8 @@ final class ArtifactProxy {
     ArtifactProxy(ServerConnection server, Map<String, String> environment) {
         this.server = server;
         // Names and defaults of MLflow's clients. They use parts when told to; here nobody has to know of them.
-        parts = !environment
-                .getOrDefault("MLFLOW_ENABLE_PROXY_MULTIPART_UPLOAD", "")
-                .matches("(?i)false|0");
+        String wanted = environment.getOrDefault("MLFLOW_ENABLE_PROXY_MULTIPART_UPLOAD", "");
+        parts = !wanted.matches("(?i)false|0");
         minimumForParts = bytes(environment, "MLFLOW_MULTIPART_UPLOAD_MINIMUM_FILE_SIZE", 500L << 20);
         partLength = bytes(environment, "MLFLOW_MULTIPART_UPLOAD_CHUNK_SIZE", 10L << 20);
     }
@@ -67,12 +66,7 @@ final class ArtifactProxy {
         }
     }
 
-    /**
-     * Downloads all files below a folder.
-     *
-     * @param folder URI of this scheme
-     * @param target an empty folder
-     */
+    /** Downloads all files below a URI of this scheme into an empty folder. */
     void download(String folder, Path target) {
         for (JsonNode entry : server.get("the list of " + folder, new Place(folder, "").listing())
                 .path("files")) {
@@ -109,77 +103,73 @@ final class ArtifactProxy {
         }
 
         HttpUrl file() {
-            return url("artifacts").addPathSegment(name()).build();
+            return api("artifacts/" + folder).addPathSegment(name()).build();
         }
 
         /** Address of the list of the file's folder. */
         HttpUrl listing() {
-            return server.address(host)
-                    .addPathSegments("api/2.0/mlflow-artifacts/artifacts")
-                    .addQueryParameter("path", folder)
-                    .build();
+            return api("artifacts").addQueryParameter("path", folder).build();
         }
 
-        /** Address of the file's folder in a part of the interface. */
-        HttpUrl.Builder url(String part) {
-            return server.address(host).addPathSegments("api/2.0/mlflow-artifacts/" + part + "/" + folder);
+        /** Address of a step of an upload in parts. */
+        HttpUrl parts(String step) {
+            return api("mpu/" + step + "/" + folder).build();
+        }
+
+        /** What each request of such an upload begins with. */
+        ObjectNode request() {
+            return JsonNodeFactory.instance.objectNode().put("path", name());
+        }
+
+        private HttpUrl.Builder api(String below) {
+            return server.address(host).addPathSegments("api/2.0/mlflow-artifacts/" + below);
         }
     }
 
     /** Returns whether the file is there; false where it has to go whole. */
     private boolean uploadParts(Place place, Path file, long length, Runnable alive) {
-        ObjectNode request = JsonNodeFactory.instance.objectNode();
-        request.put("path", place.name()).put("num_parts", (length + partLength - 1) / partLength);
         JsonNode upload;
         try {
-            upload = server.post("an upload in parts", place.url("mpu/create").build(), request);
+            ObjectNode request = place.request().put("num_parts", (length + partLength - 1) / partLength);
+            upload = server.post("an upload in parts", place.parts("create"), request);
         } catch (RefusedException e) {
             log.debug("{} goes whole: {}", place.path, e.getMessage());
             return false;
         }
-        request = JsonNodeFactory.instance.objectNode();
-        request.put("path", place.name())
-                .put("upload_id", upload.path("upload_id").asText());
+        String id = upload.path("upload_id").asText();
         boolean complete = false;
         try {
+            ObjectNode request = place.request().put("upload_id", id);
             ArrayNode sent = request.putArray("parts");
             for (JsonNode part : upload.path("credentials")) {
                 long start = sent.size() * partLength;
                 FileContent content = new FileContent(file, start, Math.min(partLength, length - start), alive);
-                sent.addObject()
-                        .put("part_number", part.path("part_number").asInt())
-                        .put("url", part.path("url").asText())
-                        .put("etag", uploadPart(place, part, content));
+                String url = part.path("url").asText();
+                String etag = uploadPart(place, url, part.path("headers"), content);
+                int number = part.path("part_number").asInt();
+                sent.addObject().put("part_number", number).put("url", url).put("etag", etag);
             }
-            server.post(
-                    "the parts of artifact " + place.path,
-                    place.url("mpu/complete").build(),
-                    request);
+            server.post("the parts of artifact " + place.path, place.parts("complete"), request);
             complete = true;
         } catch (TrackingException e) {
             log.warn("{} goes whole: {}", place.path, e.getMessage());
         } finally {
             if (!complete) {
-                request.remove("parts");
-                forget(place, request);
+                forget(place, id);
             }
         }
         return complete;
     }
 
-    /** Returns the part's mark. */
-    private String uploadPart(Place place, JsonNode part, FileContent content) {
+    /** Returns the part's ETag. */
+    private String uploadPart(Place place, String url, JsonNode headers, FileContent content) {
+        Request.Builder request = new Request.Builder().url(url);
+        headers.forEachEntry((name, value) -> request.header(name, value.asText()));
         for (int attempt = 1; ; attempt++) {
-            Request.Builder request = new Request.Builder().url(part.path("url").asText());
-            for (Map.Entry<String, JsonNode> header : part.path("headers").properties()) {
-                request.header(header.getKey(), header.getValue().asText());
-            }
             try {
                 return server.putElsewhere("a part of " + place.path, request, content);
-            } catch (RefusedException e) {
-                throw e;
             } catch (TrackingException e) {
-                if (attempt == ATTEMPTS) {
+                if (e instanceof RefusedException || attempt == ATTEMPTS) {
                     throw e;
                 }
                 log.debug("sent again: {}", e.getMessage());
@@ -188,9 +178,10 @@ final class ArtifactProxy {
     }
 
     /** Tells the server to remove the parts that it has. */
-    private void forget(Place place, ObjectNode upload) {
+    private void forget(Place place, String upload) {
         try {
-            server.post("the end of an upload in parts", place.url("mpu/abort").build(), upload);
+            ObjectNode request = place.request().put("upload_id", upload);
+            server.post("the end of an upload in parts", place.parts("abort"), request);
         } catch (TrackingException e) {
             log.warn("parts of {} stay in the store: {}", place.path, e.getMessage());
         }

@@ -13,7 +13,6 @@ public interface ArtifactUploader {
     /**
      * Writes an artifact, in place of one that may be there.
      *
-     * @param uri place of the artifact
      * @throws TrackingException when it cannot be written
      */
     void upload(String uri, Path file);

@@ -26,20 +26,14 @@ final class HostCredentials {
         if (isDatabricks(uri)) {
             MlflowHostCreds found = databricks(uri, environment);
             String host = found.getHost().contains("://") ? found.getHost() : "https://" + found.getHost();
-            return of(
-                    parse("the host of " + DATABRICKS, host, "https://HOST"),
-                    found.getUsername(),
-                    found.getPassword(),
-                    found.getToken(),
-                    found.shouldIgnoreTlsVerification());
+            HttpUrl url = parse("the host of " + DATABRICKS, host, "https://HOST");
+            boolean insecure = found.shouldIgnoreTlsVerification();
+            return of(url, found.getUsername(), found.getPassword(), found.getToken(), insecure);
         }
         HttpUrl url = parse(Tracking.URI_VARIABLE, uri, "http(s)://HOST, databricks, databricks://PROFILE");
-        return of(
-                url,
-                environment.getOrDefault("MLFLOW_TRACKING_USERNAME", url.username()),
-                environment.getOrDefault("MLFLOW_TRACKING_PASSWORD", url.password()),
-                environment.get("MLFLOW_TRACKING_TOKEN"),
-                false);
+        String user = environment.getOrDefault("MLFLOW_TRACKING_USERNAME", url.username());
+        String password = environment.getOrDefault("MLFLOW_TRACKING_PASSWORD", url.password());
+        return of(url, user, password, environment.get("MLFLOW_TRACKING_TOKEN"), /* insecure= */ false);
     }
 
     private static BasicMlflowHostCreds of(

@@ -66,8 +66,6 @@ final class MlflowServer implements AutoCloseable {
     private final boolean databricks;
 
     /**
-     * A run as the server has it.
-     *
      * @param artifacts URI of the folder of its artifacts
      * @param created whether the server did not have it before
      */
@@ -77,12 +75,7 @@ final class MlflowServer implements AutoCloseable {
         }
     }
 
-    /**
-     * @param uri the server, {@code http:}, {@code https:} or {@code databricks}
-     * @param environment variables of MLflow's clients
-     * @param uploader writes artifacts that the server does not serve
-     * @throws TrackingException when the URI is not one of a server, or a variable has a value that is not allowed
-     */
+    /** @throws TrackingException when the URI is not one of a server, or a variable has a value that is not allowed */
     MlflowServer(String uri, Map<String, String> environment, ArtifactUploader uploader) {
         this.environment = Map.copyOf(environment);
         this.uploader = uploader;
@@ -159,11 +152,9 @@ final class MlflowServer implements AutoCloseable {
 
     /** An experiment keeps the artifact root that it was made with, so another option of the server alone does not help. */
     private String unwritable(String root) {
+        String served = "a new experiment of a server that runs with --serve-artifacts --artifacts-destination, or to ";
         return connection.name() + ": FlowCut cannot write artifacts to " + root + "; set MLFLOW_EXPERIMENT_NAME to "
-                + (databricks
-                        ? ""
-                        : "a new experiment of a server that runs with --serve-artifacts --artifacts-destination, or to ")
-                + "an experiment whose artifact location is in S3";
+                + (databricks ? "" : served) + "an experiment whose artifact location is in S3";
     }
 
     String probe(String experiment) {
@@ -172,15 +163,10 @@ final class MlflowServer implements AutoCloseable {
     }
 
     private Optional<JsonNode> experiment(String name) {
-        try {
-            return Optional.of(client.get("experiments/get-by-name", Map.of("experiment_name", name))
-                    .path("experiment"));
-        } catch (RefusedException e) {
-            if (e.code().equals("RESOURCE_DOES_NOT_EXIST")) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return RefusedException.unless(
+                e -> e.code().equals("RESOURCE_DOES_NOT_EXIST"),
+                () -> client.get("experiments/get-by-name", Map.of("experiment_name", name))
+                        .path("experiment"));
     }
 
     private JsonNode createExperiment(String name) {
@@ -246,14 +232,8 @@ final class MlflowServer implements AutoCloseable {
 
     /** The id of an experiment; another team's may be closed to this user, which must not hold up the link for ever. */
     private Optional<String> readableExperiment(String name) {
-        try {
-            return experiment(name).map(found -> found.path("experiment_id").asText());
-        } catch (RefusedException e) {
-            if (e.isForbidden()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return RefusedException.unless(RefusedException::isForbidden, () -> experiment(name))
+                .flatMap(found -> found.map(one -> one.path("experiment_id").asText()));
     }
 
     /**
@@ -284,11 +264,7 @@ final class MlflowServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Uploads a file into the artifacts of a run.
-     *
-     * @param alive called as the file goes; what it throws ends the upload
-     */
+    /** @param alive called as the file goes; what it throws ends the upload */
     void logArtifact(Run run, Path file, String artifactPath, Runnable alive) {
         String folder = run.artifacts();
         if (folder.startsWith(ArtifactProxy.SCHEME)) {

@@ -52,11 +52,8 @@ record ModelRegistry(RoutedClient client) {
         try {
             return aliased(name, alias).path("version").asText();
         } catch (RefusedException e) {
-            if (e.isUnsupported()) {
-                throw new TrackingException(
-                        "this registry has no aliases; name a version, as in " + ModelVersion.SCHEME + name + "/1", e);
-            }
-            throw e;
+            String remedy = "name a version, as in " + ModelVersion.SCHEME + name + "/1";
+            throw e.isUnsupported() ? new TrackingException("this registry has no aliases; " + remedy, e) : e;
         }
     }
 
@@ -112,14 +109,10 @@ record ModelRegistry(RoutedClient client) {
     }
 
     private void ensureModel(String name) {
-        try {
-            String description = "Video instance segmentation models, trained by FlowCut";
-            client.post("registered-models/create", Map.of("name", name, "description", description));
-        } catch (RefusedException e) {
-            if (!e.code().equals("RESOURCE_ALREADY_EXISTS")) {
-                throw e;
-            }
-        }
+        String description = "Video instance segmentation models, trained by FlowCut";
+        RefusedException.unless(
+                e -> e.code().equals("RESOURCE_ALREADY_EXISTS"),
+                () -> client.post("registered-models/create", Map.of("name", name, "description", description)));
     }
 
     private Optional<String> versionOf(String run, String name) {
@@ -147,14 +140,8 @@ record ModelRegistry(RoutedClient client) {
 
     /** Tags of the version that has the alias. */
     private Optional<Map<String, String>> champion(String name) {
-        try {
-            return Optional.of(MlflowServer.tags(aliased(name, CHAMPION)));
-        } catch (RefusedException e) {
-            if (NO_ALIAS.contains(e.code())) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return RefusedException.unless(
+                e -> NO_ALIAS.contains(e.code()), () -> MlflowServer.tags(aliased(name, CHAMPION)));
     }
 
     /** Figures on other data say nothing of which model is better. */

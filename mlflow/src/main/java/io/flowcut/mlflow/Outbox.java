@@ -25,11 +25,7 @@ public final class Outbox {
     private static final String EVENTS = ".jsonl";
     private static final String SENT = ".sent";
 
-    /**
-     * An event and where it ends.
-     *
-     * @param end offset in bytes after the event's newline; what {@link #markSent} takes
-     */
+    /** @param end offset in bytes after the event's newline; what {@link #markSent} takes */
     public record Entry(TrackingEvent event, long end) {}
 
     private final Path folder;

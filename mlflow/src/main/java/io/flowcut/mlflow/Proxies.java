@@ -72,14 +72,12 @@ public final class Proxies extends ProxySelector {
     public List<Proxy> select(URI uri) {
         HttpUrl target = HttpUrl.get(uri.toString());
         ProxySelector java = ProxySelector.getDefault();
-        return named(target)
-                .map(named -> List.of(new Proxy(
-                        named.type(),
-                        InetSocketAddress.createUnresolved(
-                                named.address().host(), named.address().port()))))
-                .orElseGet(() -> java == null || uri.getHost() == null || isExempt(target)
-                        ? List.of(Proxy.NO_PROXY)
-                        : java.select(uri));
+        Named named = named(target).orElse(null);
+        if (named != null) {
+            HttpUrl proxy = named.address();
+            return List.of(new Proxy(named.type(), InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
+        }
+        return java == null || uri.getHost() == null || isExempt(target) ? List.of(Proxy.NO_PROXY) : java.select(uri);
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.flowcut.mlflow;
 
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** The tracking server answers, and does not take what it was sent. */
@@ -23,6 +26,18 @@ final class RefusedException extends TrackingException {
         super(message);
         this.status = status;
         this.code = code;
+    }
+
+    /** The answer to a call; empty when the server refuses it in a way that the caller expects. */
+    static <T> Optional<T> unless(Predicate<RefusedException> expected, Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (RefusedException e) {
+            if (expected.test(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Whether the user is known, and has no permission. */

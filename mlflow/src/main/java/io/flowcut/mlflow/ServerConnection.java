@@ -30,7 +30,7 @@ import org.mlflow.tracking.creds.BasicMlflowHostCreds;
  * Our own HTTP with a tracking server, for what MLflow's Java client cannot do: files, certificates, workspaces and proxies.
  * Its settings are the variables that MLflow's clients read. Timeouts count silence, not length.
  */
-final class ServerConnection implements Transport, AutoCloseable {
+final class ServerConnection implements AutoCloseable {
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final MediaType JSON = MediaType.get("application/json");
 
@@ -53,13 +53,16 @@ final class ServerConnection implements Transport, AutoCloseable {
     private final BasicMlflowHostCreds credentials;
     private final HttpUrl url;
     private final String workspace;
+    /** Whether the address and the credentials are all that it takes to reach the server. */
     private final boolean plain;
+
     private final Duration silence;
 
     /** For places that the server names: they get no credentials, and need a certificate that Java trusts. */
     private final OkHttpClient elsewhere;
 
     private final OkHttpClient http;
+    /** Whether the last call was answered, and without a redirect. */
     private boolean answeredDirectly;
 
     /** @throws TrackingException when the URI is not one of a server, or a variable has a value that is not allowed */
@@ -96,15 +99,6 @@ final class ServerConnection implements Transport, AutoCloseable {
         return credentials;
     }
 
-    boolean hasCredentials() {
-        return credentials.getToken() != null || credentials.getUsername() != null;
-    }
-
-    /** Whether the last call was answered, and without a redirect. */
-    boolean hasAnsweredDirectly() {
-        return answeredDirectly;
-    }
-
     /** How long the server may be silent. */
     Duration silence() {
         return silence;
@@ -115,9 +109,9 @@ final class ServerConnection implements Transport, AutoCloseable {
         return workspace;
     }
 
-    /** Whether the address and the credentials are all that it takes to reach the server. */
-    boolean isPlain() {
-        return plain;
+    /** Whether MLflow's client can make the next call. On a redirect it would take credentials along to another host, such as a login page. */
+    boolean suitsClient() {
+        return plain && (answeredDirectly || (credentials.getToken() == null && credentials.getUsername() == null));
     }
 
     /**
@@ -133,9 +127,20 @@ final class ServerConnection implements Transport, AutoCloseable {
         return base.newBuilder();
     }
 
-    @Override
-    public String send(String path, @Nullable String json) {
-        return call(Transport.name(path), HttpUrl.get(name() + "/api/2.0/mlflow/" + path), json);
+    /**
+     * Makes one call of MLflow's REST API and returns its answer, a JSON object.
+     *
+     * @param path below {@code api/2.0/mlflow/}, with its query
+     * @param json content of a POST; null for a GET
+     * @throws ServerAwayException when the server does not answer
+     * @throws RefusedException when it answers with an error
+     */
+    String send(String path, @Nullable String json) {
+        return call(callName(path), HttpUrl.get(name() + "/api/2.0/mlflow/" + path), json);
+    }
+
+    static String callName(String path) {
+        return path.replaceFirst("\\?.*", "");
     }
 
     /** @param what names the request in messages */
@@ -156,9 +161,9 @@ final class ServerConnection implements Transport, AutoCloseable {
         if (credentials.getToken() != null) {
             request.header("Authorization", "Bearer " + credentials.getToken());
         } else if (credentials.getUsername() != null) {
-            request.header(
-                    "Authorization",
-                    Credentials.basic(credentials.getUsername(), credentials.getPassword(), StandardCharsets.UTF_8));
+            String basic =
+                    Credentials.basic(credentials.getUsername(), credentials.getPassword(), StandardCharsets.UTF_8);
+            request.header("Authorization", basic);
         }
         if (!workspace.isEmpty()) {
             request.header("X-MLFLOW-WORKSPACE", workspace);
@@ -175,7 +180,7 @@ final class ServerConnection implements Transport, AutoCloseable {
             if (!response.isSuccessful()) {
                 throw failure(what, response.code(), answer);
             }
-            if (!isJsonObject(answer)) {
+            if (!parse(answer).isObject()) {
                 throw new TrackingException(name() + ": its answer to " + what + " is no JSON");
             }
             return answer;
@@ -193,10 +198,6 @@ final class ServerConnection implements Transport, AutoCloseable {
         }
     }
 
-    static boolean isJsonObject(String answer) {
-        return parse(answer).isObject();
-    }
-
     void download(String what, HttpUrl source, Path file) {
         try (Response response = execute(http, request(source).build())) {
             checkAccepted(what, response);
@@ -212,11 +213,7 @@ final class ServerConnection implements Transport, AutoCloseable {
         put(http.newBuilder().readTimeout(patience).build(), what, request(target), content);
     }
 
-    /**
-     * Sends a part of a file to a place that the server named.
-     *
-     * @return the mark that the place gives the part
-     */
+    /** Sends a part of a file to a place that the server named, and returns its ETag. */
     String putElsewhere(String what, Request.Builder request, FileContent content) {
         return put(elsewhere, what, request, content);
     }
@@ -232,31 +229,23 @@ final class ServerConnection implements Transport, AutoCloseable {
 
     /** Sends a request, again and again while the server has too many. */
     private static Response execute(OkHttpClient client, Request request) throws IOException {
-        Response response = executeOnce(client, request);
-        for (int pause : PAUSES) {
-            if (response.code() != TOO_MANY_REQUESTS) {
-                break;
-            }
-            response.close();
+        for (int attempt = 0; ; attempt++) {
+            Call call = client.newCall(request);
             try {
-                TimeUnit.SECONDS.sleep(pause);
+                Response response = call.execute();
+                if (response.code() != TOO_MANY_REQUESTS || attempt == PAUSES.size()) {
+                    return response;
+                }
+                response.close();
+                TimeUnit.SECONDS.sleep(PAUSES.get(attempt));
+            } catch (IOException | RuntimeException e) {
+                // What gives the content may end it by an exception of its own; the connection is of no use then.
+                call.cancel();
+                throw e;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted");
             }
-            response = executeOnce(client, request);
-        }
-        return response;
-    }
-
-    private static Response executeOnce(OkHttpClient client, Request request) throws IOException {
-        Call call = client.newCall(request);
-        try {
-            return call.execute();
-        } catch (IOException | RuntimeException e) {
-            // What gives the content may end it by an exception of its own; the connection is of no use then.
-            call.cancel();
-            throw e;
         }
     }
 
@@ -290,10 +279,8 @@ final class ServerConnection implements Transport, AutoCloseable {
         if (e instanceof InterruptedIOException && !Thread.currentThread().isInterrupted()) {
             return silent();
         }
-        return String.valueOf(e.getMessage())
-                .lines()
-                .findFirst()
-                .orElse(e.getClass().getSimpleName());
+        String message = String.valueOf(e.getMessage());
+        return message.lines().findFirst().orElse(e.getClass().getSimpleName());
     }
 
     @Override

@@ -21,10 +21,6 @@ public final class Tracking {
     private final Map<String, String> environment;
     private final ArtifactUploader uploader;
 
-    /**
-     * @param environment variables of MLflow's clients
-     * @param uploader writes artifacts that the server does not serve
-     */
     public Tracking(Map<String, String> environment, ArtifactUploader uploader) {
         this.environment = Map.copyOf(environment);
         this.uploader = uploader;

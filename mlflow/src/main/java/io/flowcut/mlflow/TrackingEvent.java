@@ -23,7 +23,6 @@ public sealed interface TrackingEvent {
      * First event of every run.
      *
      * @param experiment name of the experiment; made when it is not there
-     * @param name name of the run
      * @param startMillis start, in milliseconds since 1970
      * @param params flattened configuration
      * @param parent key of the run that this one is nested in; empty when it stands alone
@@ -53,14 +52,11 @@ public sealed interface TrackingEvent {
     }
 
     /**
-     * One value of one metric.
-     *
      * @param timeMillis when it was measured, in milliseconds since 1970
      * @param step step of the run, for example a frame or a training step
      */
     record MetricPoint(String key, double value, long timeMillis, long step) {}
 
-    /** Points of any metrics. */
     record MetricsLogged(List<MetricPoint> points) implements TrackingEvent {
         public MetricsLogged {
             points = List.copyOf(points);
@@ -74,8 +70,6 @@ public sealed interface TrackingEvent {
     }
 
     /**
-     * A file to upload.
-     *
      * @param file absolute path, or URI in an output folder; read when the event is sent
      * @param artifactPath path in the run's artifacts, with forward slashes
      */
@@ -103,7 +97,6 @@ public sealed interface TrackingEvent {
      * @param figure name of the figure that versions are compared by; higher is better
      * @param value its value; empty when the model was not judged
      * @param judgedOn digest of the data that it was judged on
-     * @param tags of the version
      */
     record ModelRegistered(
             String name,
@@ -123,7 +116,6 @@ public sealed interface TrackingEvent {
      * Another run, which need not be on the server yet.
      *
      * @param name what the link to it says
-     * @param experiment name of its experiment
      * @param key its key in the outbox that it was written to
      */
     record LinkedRun(String name, String experiment, String key) {}
@@ -141,7 +133,6 @@ public sealed interface TrackingEvent {
 
     record RunEnded(Status status, long endMillis) implements TrackingEvent {}
 
-    /** How a run ended. */
     enum Status {
         FINISHED,
         FAILED,
