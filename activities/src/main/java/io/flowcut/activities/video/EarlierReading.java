@@ -15,7 +15,6 @@ public final class EarlierReading {
     /**
      * A video as it was read when its labels were made: mostly as it is read now.
      *
-     * @param now the video as it is read now
      * @param digest of the video that was labelled, with its width and height
      * @param store has the index, and takes that of the earlier reading
      * @return empty when the content is another one
@@ -26,13 +25,7 @@ public final class EarlierReading {
         }
         return StoredJson.read(store, now.index(), VideoIndex.class)
                 .earlier(digest)
-                .map(index -> new VideoInfo(
-                        now.source(),
-                        digest,
-                        now.frames(),
-                        width,
-                        height,
-                        StoredJson.write(store, index),
-                        now.warnings()));
+                .map(index -> StoredJson.write(store, index))
+                .map(index -> new VideoInfo(now.source(), digest, now.frames(), width, height, index, now.warnings()));
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import com.google.common.primitives.Longs;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.workflows.video.Bisection;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ final class FileCursor implements AutoCloseable {
     VideoDecoder decoder() {
         if (decoder == null) {
             decoder = opener.get();
-            seekable = index.seekable() || decoder.isRaw();
+            seekable = index.seekable() || decoder.container().isRaw();
         }
         return decoder;
     }
@@ -61,11 +62,9 @@ final class FileCursor implements AutoCloseable {
         if (leadsTo(current, wanted) && forward(wanted, decoded)) {
             return true;
         }
-        if (seekable && key > 0) {
-            // Some containers seek by decoding time and land one key frame late: try the one before as well.
-            if (seek(key, wanted, decoded) || seek(lastKeyAtOrBefore(key - 1), wanted, decoded)) {
-                return true;
-            }
+        // Some containers seek by decoding time and land one key frame late: try the one before as well.
+        if (seekable && key > 0 && (seek(key, wanted, decoded) || seek(lastKeyAtOrBefore(key - 1), wanted, decoded))) {
+            return true;
         }
         close();
         return forward(wanted, decoded);
@@ -81,25 +80,16 @@ final class FileCursor implements AutoCloseable {
         if (key < 0 || !decoder().seek(index.timestamps()[key]) || !decoder().next()) {
             return false;
         }
-        int landed = find(decoder().timestamp());
+        long timestamp = decoder().timestamp();
+        int landed = index.seekable()
+                ? Arrays.binarySearch(index.timestamps(), timestamp)
+                : Longs.lastIndexOf(index.timestamps(), timestamp);
         if (landed < 0 || landed > wanted) {
             return false;
         }
         current = landed;
         decoded.accept(current);
         return forward(wanted, decoded);
-    }
-
-    private int find(long timestamp) {
-        long[] timestamps = index.timestamps();
-        if (index.seekable()) {
-            return Arrays.binarySearch(timestamps, timestamp);
-        }
-        int frame = timestamps.length - 1;
-        while (frame >= 0 && timestamps[frame] != timestamp) {
-            frame--;
-        }
-        return frame;
     }
 
     private boolean forward(int wanted, IntConsumer decoded) {

@@ -16,7 +16,6 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Frames of a video file, as it was when it was probed. */
 final class FileFrames implements FrameSource {
@@ -24,35 +23,26 @@ final class FileFrames implements FrameSource {
 
     private final Storage storage;
     private final Location file;
-    private final VideoInfo info;
     private final VideoIndex.File index;
-    private final int longest;
+    private final FrameSize size;
     /** SHA-256 of the file. */
     private final String content;
-    /** The file as it was opened; empty for one that lies elsewhere, whose copy does not change. */
-    private final Optional<FileSystem.Entry> opened;
 
     private final SharedDecoders decoders;
     private final SharedDecoders.File shared;
     private final FrameConverter converter;
 
-    FileFrames(
-            Storage storage,
-            Location file,
-            VideoInfo info,
-            VideoIndex.File index,
-            int longest,
-            SharedDecoders decoders) {
+    FileFrames(Storage storage, VideoInfo info, VideoIndex.File index, int longest, SharedDecoders decoders) {
         // What a decoder makes of damage depends on the frames before, and labels must not depend on who read those.
         boolean damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
         this.decoders = damaged ? SharedDecoders.unshared() : decoders;
         this.storage = storage;
-        this.file = file;
-        this.info = info;
         this.index = index;
-        this.longest = longest;
+        file = Location.of(info.source().uri());
+        // A stream may change its size on the way.
+        size = new FrameSize(info.width(), info.height()).within(longest);
         content = index.content() == null ? info.digest() : index.content();
-        opened = file.path().map(path -> asProbed(storage, file, index.size(), index.modifiedMillis(), content));
+        var opened = file.path().map(path -> asProbed(storage, file, index.size(), index.modifiedMillis(), content));
         shared = new SharedDecoders.File(info.digest(), opened, (long) info.width() * info.height());
         NativeLibraries.loadVideo();
         converter = new FrameConverter();
@@ -89,14 +79,12 @@ final class FileFrames implements FrameSource {
     @Override
     public RgbImage read(int wanted) {
         Objects.checkIndex(wanted, index.frames());
-        if (opened.isPresent() && !storage.files().stat(file).equals(opened)) {
+        if (shared.entry().isPresent() && !storage.files().stat(file).equals(shared.entry())) {
             throw changed(file);
         }
         try (DecodedFrame frame = decoders.read(shared, wanted, () -> new FileCursor(index, this::open))
                 .orElseThrow(() -> FlowCutException.badInput(
                         file, "frame " + wanted + " cannot be decoded as it was when the video was probed"))) {
-            // A stream may change its size on the way.
-            FrameSize size = new FrameSize(info.width(), info.height()).within(longest);
             return frame.image(converter, size, index.toneMapped(), file.toString());
         }
     }

@@ -13,7 +13,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Frames of a folder, each checked against the digest that the probe noted. */
@@ -23,7 +22,7 @@ public final class FolderFrames implements FrameSource {
 
     private final Storage storage;
     private final Location folder;
-    private final VideoInfo info;
+    private final FrameSize size;
     private final List<VideoIndex.Frame> files;
     private final ImageReading reading;
     private final int longest;
@@ -32,7 +31,7 @@ public final class FolderFrames implements FrameSource {
     FolderFrames(Storage storage, Location folder, VideoInfo info, VideoIndex.Folder index, int longest) {
         this.storage = storage;
         this.folder = folder;
-        this.info = info;
+        size = new FrameSize(info.width(), info.height()).within(longest);
         this.files = index.files();
         this.reading = index.reading() == null ? ImageReading.AS_STORED : index.reading();
         this.longest = longest;
@@ -40,27 +39,19 @@ public final class FolderFrames implements FrameSource {
 
     @Override
     public RgbImage read(int index) {
-        VideoIndex.Frame frame = files.get(Objects.checkIndex(index, files.size()));
+        VideoIndex.Frame frame = files.get(index);
         Location file = folder.resolve(frame.name());
         RgbImage image = decoder.decode(file.toString(), content(file, frame.sha256()), reading, longest);
-        FrameSize size = new FrameSize(info.width(), info.height()).within(longest);
-        if (image.width() != size.width() || image.height() != size.height()) {
-            throw FlowCutException.badInput(
-                    file,
-                    image.width() + "x" + image.height() + " pixels, but the video has " + size.width() + "x"
-                            + size.height());
+        if (!image.size().equals(size)) {
+            throw FlowCutException.badInput(file, image.size() + " pixels, but the video has " + size);
         }
         return image;
     }
 
     private byte[] content(Location file, String sha256) {
-        if (file.path().isEmpty()) {
-            Optional<byte[]> copy = storage.scratch()
-                    .read(sha256)
-                    .filter(content -> Sha256.of(content).equals(sha256));
-            if (copy.isPresent()) {
-                return copy.get();
-            }
+        Optional<byte[]> copy = file.path().isEmpty() ? storage.scratch().read(sha256) : Optional.empty();
+        if (copy.isPresent() && Sha256.of(copy.get()).equals(sha256)) {
+            return copy.get();
         }
         byte[] content = read(storage, file);
         if (!Sha256.of(content).equals(sha256)) {
@@ -75,22 +66,14 @@ public final class FolderFrames implements FrameSource {
      * @throws FlowCutException of type BadInput when it is missing or no plain file
      */
     public static byte[] read(Storage storage, Location file) {
-        InputStream in = storage.files()
-                .open(file)
-                .orElseThrow(() -> FlowCutException.badInput(
-                        file, "the frame is missing, gone since the video was probed, or no plain file"));
-        byte[] content = read(file, in);
-        if (file.path().isEmpty()) {
-            storage.scratch().write(Sha256.of(content), out -> out.write(content));
-        }
-        return content;
-    }
-
-    private static byte[] read(Location file, InputStream in) {
-        try (in) {
+        String missing = "the frame is missing, gone since the video was probed, or no plain file";
+        try (InputStream in = storage.files().open(file).orElseThrow(() -> FlowCutException.badInput(file, missing))) {
             byte[] content = in.readNBytes(MAX_BYTES + 1);
             if (content.length > MAX_BYTES) {
                 throw FlowCutException.badInput(file, "larger than " + (MAX_BYTES >> 20) + " MiB");
+            }
+            if (file.path().isEmpty()) {
+                storage.scratch().write(Sha256.of(content), out -> out.write(content));
             }
             return content;
         } catch (IOException e) {
@@ -100,6 +83,6 @@ public final class FolderFrames implements FrameSource {
 
     @Override
     public String name(int index) {
-        return Location.stem(files.get(Objects.checkIndex(index, files.size())).name());
+        return Location.stem(files.get(index).name());
     }
 }

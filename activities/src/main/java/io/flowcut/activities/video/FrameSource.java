@@ -2,15 +2,11 @@ package io.flowcut.activities.video;
 
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
+import org.apache.commons.lang3.StringUtils;
 
 /** Frames of one video by index. Reading forward is cheap; going back may decode again. Not thread-safe. */
 public interface FrameSource extends AutoCloseable {
-    /**
-     * Decodes a frame.
-     *
-     * @param index frame index from 0
-     * @throws FlowCutException of type BadInput when the frame cannot be decoded or has another size
-     */
+    /** @throws FlowCutException of type BadInput when the frame cannot be decoded or has another size */
     RgbImage read(int index);
 
     /** Name of a frame, for mask files: the input's file name without its ending, or the index with five digits. */
@@ -20,8 +16,7 @@ public interface FrameSource extends AutoCloseable {
 
     /** The name of a frame that has none of its own. */
     static String numbered(int index) {
-        String digits = Integer.toString(index);
-        return "0".repeat(Math.max(0, 5 - digits.length())) + digits;
+        return StringUtils.leftPad(Integer.toString(index), 5, '0');
     }
 
     @Override

@@ -6,10 +6,5 @@ import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.function.Function;
 
-/**
- * What the steps of a worker share.
- *
- * @param scratch keeps flow and features
- * @param videos opens a video
- */
+/** What the steps of a worker share. Scratch keeps flow and features. */
 public record Host(ArtifactStore store, Scratch scratch, FrameRunner runner, Function<VideoInfo, FrameSource> videos) {}

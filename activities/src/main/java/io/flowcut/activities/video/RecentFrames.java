@@ -7,7 +7,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the frames that this process decoded last, so that the steps of a chunk decode a frame once between them. A video
@@ -20,10 +19,7 @@ public final class RecentFrames {
 
     private final Cache<Frame, RgbImage> images;
 
-    /**
-     * @param videos opens a video
-     * @param limit bytes that the frames may take
-     */
+    /** @param limit bytes that the frames may take */
     public RecentFrames(Function<VideoInfo, FrameSource> videos, long limit) {
         this.videos = videos;
         // Steps pass over a window of frames a few times and never return. Eviction by size would favour the frames
@@ -40,46 +36,18 @@ public final class RecentFrames {
 
     /** The frames of a video; to be used by one thread at a time, and closed. */
     public FrameSource open(VideoInfo video) {
-        return new Source(video);
-    }
-
-    private final class Source implements FrameSource {
-        private final VideoInfo video;
-        private @Nullable FrameSource opened;
-
-        Source(VideoInfo video) {
-            this.video = video;
-        }
-
-        private FrameSource source() {
-            if (opened == null) {
-                opened = videos.apply(video);
+        return new CachedFrames(() -> videos.apply(video)) {
+            @Override
+            public RgbImage read(int index) {
+                Frame frame = new Frame(video.digest(), index);
+                RgbImage image = images.getIfPresent(frame);
+                if (image == null) {
+                    image = source().read(index);
+                    decoded.addAndGet(image.pixels().length);
+                    images.put(frame, image);
+                }
+                return image;
             }
-            return opened;
-        }
-
-        @Override
-        public RgbImage read(int index) {
-            Frame frame = new Frame(video.digest(), index);
-            RgbImage image = images.getIfPresent(frame);
-            if (image == null) {
-                image = source().read(index);
-                decoded.addAndGet(image.pixels().length);
-                images.put(frame, image);
-            }
-            return image;
-        }
-
-        @Override
-        public String name(int index) {
-            return source().name(index);
-        }
-
-        @Override
-        public void close() {
-            if (opened != null) {
-                opened.close();
-            }
-        }
+        };
     }
 }

@@ -44,8 +44,6 @@ public final class SharedDecoders implements AutoCloseable {
     private long decoded;
 
     /**
-     * A video file.
-     *
      * @param digest tells its content, and how that is read
      * @param entry where it lies on a disk and when it was written, so that no decoder outlives that; empty for a copy in scratch
      * @param pixels of a frame
@@ -164,8 +162,7 @@ public final class SharedDecoders implements AutoCloseable {
             wait();
             return false;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, "interrupted");
+            throw StepStoppedException.interrupted();
         }
     }
 

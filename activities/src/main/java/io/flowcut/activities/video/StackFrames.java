@@ -7,18 +7,10 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.image.Tiff;
 
 /** Frames of a TIFF stack. Each is fetched when it is read, also from S3. */
-final class StackFrames implements FrameSource {
-    private final VideoIndex.Stack index;
-    private final int longest;
-    private final Tiff tiff;
-    private final ImageDecoder decoder = new ImageDecoder();
-
-    StackFrames(Storage storage, Location file, VideoIndex.Stack index, int longest) {
-        this.index = index;
-        this.longest = longest;
-        tiff = Tiff.of(
-                storage.files(),
-                FileFrames.asProbed(storage, file, index.size(), index.modifiedMillis(), index.content()));
+record StackFrames(Tiff tiff, VideoIndex.Stack index, int longest, ImageDecoder decoder) implements FrameSource {
+    static StackFrames open(Storage storage, Location file, VideoIndex.Stack index, int longest) {
+        var entry = FileFrames.asProbed(storage, file, index.size(), index.modifiedMillis(), index.content());
+        return new StackFrames(Tiff.of(storage.files(), entry), index, longest, new ImageDecoder());
     }
 
     @Override

@@ -54,19 +54,10 @@ public sealed interface VideoIndex {
         return Optional.empty();
     }
 
-    /**
-     * A frame of a folder.
-     *
-     * @param name file name
-     * @param sha256 digest of the file's content
-     */
+    /** The file of a frame in a folder. */
     record Frame(String name, String sha256) {}
 
-    /**
-     * A folder of frames, in order.
-     *
-     * @param reading how they are read; null where it is as they are stored
-     */
+    /** @param reading how the frames are read; null where it is as they are stored */
     record Folder(
             List<Frame> files,
 
@@ -103,12 +94,8 @@ public sealed interface VideoIndex {
     }
 
     /**
-     * A video file.
-     *
-     * @param size length of the file in bytes
-     * @param modifiedMillis its time of change, in milliseconds since 1970
+     * @param modifiedMillis the file's time of change, in milliseconds since 1970
      * @param timeBaseNumerator a time stamp times numerator / denominator is in seconds
-     * @param timeBaseDenominator see above
      * @param timestamps presentation time stamp of each frame, in units of the time base
      * @param keyFrames indices of the frames where decoding can start, ascending
      * @param seekable whether the time stamps rise strictly, so that they tell which frame was decoded
@@ -213,9 +200,7 @@ public sealed interface VideoIndex {
     /**
      * A {@link View} of a video.
      *
-     * @param digest SHA-256 over the whole video
-     * @param whole index of the whole video
-     * @param wholeFrames number of all its frames
+     * @param digest of the whole video, whose index is {@code whole}
      * @param places for each frame of the view its index in the whole video, ascending
      * @param layout null where the view lacks nothing but repeats
      */
@@ -240,23 +225,15 @@ public sealed interface VideoIndex {
 
         /** What the probe said about the whole video. */
         public VideoInfo of(VideoInfo distinct) {
-            return new VideoInfo(
-                    distinct.source(),
-                    digest,
-                    wholeFrames,
-                    layout == null ? distinct.width() : layout.width(),
-                    layout == null ? distinct.height() : layout.height(),
-                    whole,
-                    distinct.warnings());
+            int width = layout == null ? distinct.width() : layout.width();
+            int height = layout == null ? distinct.height() : layout.height();
+            return new VideoInfo(distinct.source(), digest, wholeFrames, width, height, whole, distinct.warnings());
         }
     }
 
     /**
-     * Opens a video for reading its frames.
+     * Opens a video that was probed; the caller closes it.
      *
-     * @param info what {@code VideoProber} said about it
-     * @param storage where the video lies, and the index that the prober wrote
-     * @return its frames; to be closed
      * @throws FlowCutException of type BadInput when the video is gone or changed since; so do the frames' reads
      */
     static FrameSource open(VideoInfo info, Storage storage) {
@@ -280,11 +257,11 @@ public sealed interface VideoIndex {
                     side -> open(distinct.of(info), storage, side, decoders), distinct.view(info), longest);
         }
         if (index instanceof Stack stack) {
-            return new StackFrames(storage, place, stack, longest);
+            return StackFrames.open(storage, place, stack, longest);
         }
         return index instanceof Folder folder
                 ? new FolderFrames(storage, place, info, folder, longest)
-                : new FileFrames(storage, place, info, (File) index, longest, decoders);
+                : new FileFrames(storage, info, (File) index, longest, decoders);
     }
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */

@@ -3,6 +3,7 @@ package io.flowcut.activities.video;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
@@ -14,6 +15,7 @@ import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage.Overlay;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,10 @@ public final class View {
                     starts, LabelledFrames.all(frames), width, height, new Box(0, 0, width, height), null, List.of());
         }
 
+        public Layout with(int[] otherStarts, List<Overlay> otherOverlays) {
+            return new Layout(otherStarts, labelled, width, height, region, ignored, otherOverlays);
+        }
+
         public boolean hasAllPixels() {
             return region.area() == (long) width * height && ignored == null && overlays.isEmpty();
         }
@@ -70,9 +76,8 @@ public final class View {
             int[] all = IntStream.range(0, video.frames()).toArray();
             return new View(all, Layout.whole(all, all.length, video.width(), video.height()));
         }
-        return ((VideoIndex.Distinct)
-                        RecentIndices.read(store, video.distinct().get().index()))
-                .view(video);
+        VideoIndex index = RecentIndices.read(store, video.distinct().get().index());
+        return ((VideoIndex.Distinct) index).view(video);
     }
 
     /** @param view the view as a video of its own */
@@ -154,16 +159,10 @@ public final class View {
 
     /** The masks of a frame of the view, without those that lie mostly on hidden pixels. */
     public FrameObjects visible(FrameObjects frame) {
-        return hidden(frame.frame())
-                .map(pixels -> new FrameObjects(
-                        frame.frame(),
-                        frame.width(),
-                        frame.height(),
-                        frame.objects().stream()
-                                .filter(one -> !one.mask().liesMostlyIn(pixels))
-                                .toList(),
-                        frame.partial()))
-                .orElse(frame);
+        List<FrameObject> objects = new ArrayList<>(frame.objects());
+        hidden(frame.frame())
+                .ifPresent(pixels -> objects.removeIf(one -> one.mask().liesMostlyIn(pixels)));
+        return new FrameObjects(frame.frame(), frame.width(), frame.height(), objects, frame.partial());
     }
 
     /** The pixels of a labelled frame of the whole video that were looked at; empty where these are all. */
@@ -180,19 +179,18 @@ public final class View {
         Box region = layout.region();
         Rle ignored = layout.ignored();
         Rle inside = ignored == null ? Rle.full(region.width(), region.height()) : ignored.inverted();
-        return Optional.of(inside.placed(region.left(), region.top(), layout.width(), layout.height())
-                        .inverted())
-                .filter(pixels -> pixels.area() > 0);
+        return Optional.of(placed(inside).inverted()).filter(pixels -> pixels.area() > 0);
     }
 
     /** A mask in a frame of the view as one in the whole frame. It has no hidden pixels. */
     public Rle inWhole(Rle mask, int frame) {
         return layout.hasAllPixels()
                 ? mask
-                : hidden(frame)
-                        .map(mask::without)
-                        .orElse(mask)
-                        .placed(layout.region().left(), layout.region().top(), layout.width(), layout.height());
+                : placed(hidden(frame).map(mask::without).orElse(mask));
+    }
+
+    private Rle placed(Rle mask) {
+        return mask.placed(layout.region().left(), layout.region().top(), layout.width(), layout.height());
     }
 
     /**
@@ -216,14 +214,13 @@ public final class View {
     /** A segment of this view with the frame indices and the pixels of the whole video. */
     public Segment inWhole(Segment segment) {
         List<Integer> shown = segment.frames();
-        List<Segment.SegmentObject> placed = segment.objects().stream()
-                .map(object -> new Segment.SegmentObject(
-                        object.score(),
-                        IntStream.range(0, shown.size())
-                                .mapToObj(i -> inWhole(object.masks().get(i), shown.get(i)))
-                                .toList(),
-                        object.category()))
-                .toList();
+        List<Segment.SegmentObject> placed = new ArrayList<>();
+        for (Segment.SegmentObject object : segment.objects()) {
+            List<Rle> masks = IntStream.range(0, shown.size())
+                    .mapToObj(i -> inWhole(object.masks().get(i), shown.get(i)))
+                    .toList();
+            placed.add(new Segment.SegmentObject(object.score(), masks, object.category()));
+        }
         return renumbered(new Segment(shown, placed));
     }
 

@@ -23,9 +23,9 @@ public final class ViewFrames implements FrameSource {
     public ViewFrames(IntFunction<FrameSource> open, View view, int longest) {
         this.view = view;
         View.Layout layout = view.layout();
-        size = new FrameSize(layout.region().width(), layout.region().height()).within(longest);
-        double scale = (double) longest
-                / Math.max(layout.region().width(), layout.region().height());
+        Box region = layout.region();
+        size = new FrameSize(region.width(), region.height()).within(longest);
+        double scale = (double) longest / Math.max(region.width(), region.height());
         whole = open.apply((int) Math.round(Math.min(1, scale) * Math.max(layout.width(), layout.height())));
     }
 
@@ -43,7 +43,7 @@ public final class ViewFrames implements FrameSource {
     }
 
     private RgbImage cropped(RgbImage frame) {
-        if (frame.width() == size.width() && frame.height() == size.height()) {
+        if (frame.size().equals(size)) {
             return frame;
         }
         View.Layout layout = view.layout();

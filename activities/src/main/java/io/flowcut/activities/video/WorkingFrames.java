@@ -55,13 +55,9 @@ public final class WorkingFrames {
             return video;
         }
         FrameSize size = size(video.width(), video.height());
+        int width = size.width();
+        int height = size.height();
         return new VideoInfo(
-                video.source(),
-                video.digest(),
-                video.frames(),
-                size.width(),
-                size.height(),
-                video.index(),
-                video.warnings());
+                video.source(), video.digest(), video.frames(), width, height, video.index(), video.warnings());
     }
 }

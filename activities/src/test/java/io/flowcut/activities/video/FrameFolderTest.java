@@ -10,6 +10,7 @@ import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
@@ -132,7 +133,7 @@ class FrameFolderTest {
     void theSharedClipIsRead() {
         Path frames = Golden.shared().resolve("data/clips/bmx-trees/frames");
         VideoSource source = new InputResolver(new LocalStorage(store), FootageConfig.DEFAULT)
-                .resolve(List.of(frames.toString()))
+                .resolve(List.of(frames.toString()), new KnownVideos(), soFar -> {})
                 .get(0);
         assertThat(source.videoId()).isEqualTo("bmx-trees");
         VideoInfo info = prober.probe(source);

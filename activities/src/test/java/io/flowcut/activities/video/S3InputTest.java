@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
@@ -53,7 +54,8 @@ class S3InputTest {
     }
 
     private List<VideoSource> resolve(String input) {
-        return new InputResolver(storage, FootageConfig.DEFAULT).resolve(List.of(input));
+        return new InputResolver(storage, FootageConfig.DEFAULT)
+                .resolve(List.of(input), new KnownVideos(), soFar -> {});
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -47,7 +48,7 @@ class TiffStackTest {
     private final VideoProber prober = new VideoProber(storage);
 
     private List<VideoSource> resolve(Path input, FootageConfig settings) {
-        return new InputResolver(storage, settings).resolve(List.of(input.toString()));
+        return new InputResolver(storage, settings).resolve(List.of(input.toString()), new KnownVideos(), soFar -> {});
     }
 
     private VideoInfo probe(Path file, int channel, int slice) {
@@ -210,7 +211,7 @@ class TiffStackTest {
                 LabelTiff.write(noise, out);
             }
             VideoSource source = new InputResolver(remote, FootageConfig.DEFAULT)
-                    .resolve(List.of("s3://" + S3Server.BUCKET + "/in/"))
+                    .resolve(List.of("s3://" + S3Server.BUCKET + "/in/"), new KnownVideos(), soFar -> {})
                     .get(0);
             VideoInfo video = new VideoProber(remote).probe(source);
             try (FrameSource frames = VideoIndex.open(video, remote)) {

@@ -13,6 +13,7 @@ import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
@@ -235,7 +236,7 @@ public class VideoFileTest {
         Path file = TestVideo.h264("mp4", 96, 64).write(folder.resolve("plain.mp4"), 2);
         Path unicode = Files.move(file, folder.resolve("видео 走る #1 %20.mp4"));
         VideoSource found = new InputResolver(new LocalStorage(store), FootageConfig.DEFAULT)
-                .resolve(List.of(unicode.toString()))
+                .resolve(List.of(unicode.toString()), new KnownVideos(), soFar -> {})
                 .get(0);
         assertThat(VideoIds.VALID.matcher(found.videoId()).matches()).isTrue();
         assertThat(sequential(prober.probe(found))).hasSize(2);

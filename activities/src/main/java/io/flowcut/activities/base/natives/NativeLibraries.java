@@ -40,12 +40,7 @@ public final class NativeLibraries {
 
     private NativeLibraries() {}
 
-    /**
-     * An exception of type NativeLibrary, whose message is one line.
-     *
-     * @param library what the message calls it
-     * @param thrown what loading it threw; the innermost cause stands in the message
-     */
+    /** The failure to load a library, with the innermost cause in its one line. */
     public static FlowCutException failure(String library, Throwable thrown) {
         Throwable last = ExceptionUtils.getRootCause(thrown);
         String reason = String.valueOf(last.getMessage()).lines().findFirst().orElse("no message");
@@ -78,11 +73,7 @@ public final class NativeLibraries {
         Images.LIBRARIES.require();
     }
 
-    /**
-     * The same, and FFmpeg as well.
-     *
-     * @throws FlowCutException of type NativeLibrary when the libraries are not there for this machine
-     */
+    /** Like {@link #load}, and FFmpeg as well. */
     public static void loadVideo() {
         load();
         Videos.LIBRARIES.require();

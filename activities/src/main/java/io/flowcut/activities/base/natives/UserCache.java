@@ -75,13 +75,12 @@ public final class UserCache {
 
     static Path find(Map<String, String> environment, String accountHome, Path temporary) {
         String xdg = environment.getOrDefault("XDG_CACHE_HOME", "");
-        return Stream.of(
-                        xdg.isBlank()
-                                ? Optional.<Path>empty()
-                                : Optional.of(Path.of(xdg).toAbsolutePath()),
-                        absolute(environment.get("HOME")).map(home -> home.resolve(".cache")),
-                        absolute(accountHome).map(home -> home.resolve(".cache")))
+        Optional<Path> chosen =
+                xdg.isBlank() ? Optional.empty() : Optional.of(Path.of(xdg).toAbsolutePath());
+        Stream<Path> inHomes = Stream.of(absolute(environment.get("HOME")), absolute(accountHome))
                 .flatMap(Optional::stream)
+                .map(home -> home.resolve(".cache"));
+        return Stream.concat(chosen.stream(), inHomes)
                 .map(cache -> cache.resolve("flowcut"))
                 .filter(UserCache::canBeWritten)
                 .findFirst()

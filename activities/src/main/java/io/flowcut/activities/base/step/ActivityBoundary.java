@@ -16,11 +16,7 @@ import java.util.function.Function;
 public final class ActivityBoundary {
     private ActivityBoundary() {}
 
-    /**
-     * Runs the work of the activity of this thread.
-     *
-     * @param work gets the activity's heartbeat and returns its result
-     */
+    /** Runs the work of the activity of this thread. */
     public static <T> T call(Function<? super ActivityHeartbeat, T> work) {
         ActivityExecutionContext context = Activity.getExecutionContext();
         // Temporal's test environment counts from 0.
@@ -36,7 +32,11 @@ public final class ActivityBoundary {
             // Of a library that is loaded where it is first used.
             throw ErrorType.toFailure(NativeLibraries.failure("a library", e), attempt);
         } catch (StepStoppedException e) {
-            throw stopped(e);
+            if (e.reason() == StepStoppedException.Reason.DRAINING) {
+                throw workerStopping();
+            }
+            // Temporal tells a cancelled activity from a failed one by its own exception.
+            throw e.getCause() instanceof ActivityCompletionException cause ? cause : e;
         } catch (TemporalFailure e) {
             throw e;
         } catch (RuntimeException | Error e) {
@@ -57,13 +57,5 @@ public final class ActivityBoundary {
                 .setMessage("the worker stops; another one goes on")
                 .setNextRetryDelay(Duration.ofMillis(100))
                 .build();
-    }
-
-    private static RuntimeException stopped(StepStoppedException e) {
-        if (e.reason() == StepStoppedException.Reason.DRAINING) {
-            return workerStopping();
-        }
-        // Temporal tells a cancelled activity from a failed one by its own exception.
-        return e.getCause() instanceof ActivityCompletionException cause ? cause : e;
     }
 }

@@ -79,9 +79,8 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     }
 
     /**
-     * Reports details of any kind, as {@link #finished} reports frames.
+     * Reports any details that can be written as JSON, as {@link #finished} reports frames.
      *
-     * @param details can be written as JSON
      * @throws StepStoppedException when the step shall end here
      */
     public synchronized void report(Object details) {

@@ -21,7 +21,6 @@ public final class ChunkedRecords implements AutoCloseable {
     /**
      * @param first the frame that is read first
      * @param chunks in the order of the video, without holes; those before that frame are not opened
-     * @param frames of a chunk
      * @param key of the step's output for a chunk
      */
     public <C> ChunkedRecords(

@@ -1,6 +1,5 @@
 package io.flowcut.activities.base.step;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.workflows.error.ErrorType;
@@ -12,7 +11,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +21,6 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.commons.lang3.function.FailableConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,10 +34,7 @@ public record FrameRunner(FrameWorkers workers) {
     private static final Logger log = LoggerFactory.getLogger(FrameRunner.class);
 
     /**
-     * Runs the step.
-     *
      * @param steps opens the step; not called when the output is there
-     * @param store where the output is looked for, and goes
      * @throws FlowCutException of type OutOfMemory when memory ran out; the next attempt computes half as many frames
      *     together
      * @throws StepStoppedException when the progress says to stop, or the thread was interrupted. A process that is about to
@@ -104,7 +100,6 @@ public record FrameRunner(FrameWorkers workers) {
     /**
      * Computes all parts of a video, which take the place of frames, and hands their records over in order.
      *
-     * @param parts their number
      * @param attempt from 1: each computes half as many parts together
      * @param records called by this thread
      * @param alive run now and then, also while it waits for memory
@@ -117,11 +112,8 @@ public record FrameRunner(FrameWorkers workers) {
     }
 
     private static FlowCutException outOfMemory(StepKey key, FrameRange frames, OutOfMemoryError e) {
-        return new FlowCutException(
-                ErrorType.OUT_OF_MEMORY,
-                "step " + key.step() + ", frames " + frames.first() + " to " + (frames.end() - 1) + ": out of memory: "
-                        + e.getMessage(),
-                e);
+        String where = "step " + key.step() + ", frames " + frames.first() + " to " + (frames.end() - 1);
+        return new FlowCutException(ErrorType.OUT_OF_MEMORY, where + ": out of memory: " + e.getMessage(), e);
     }
 
     /** @param alive run while it waits, which may be for minutes behind a step that is run whole */
@@ -131,13 +123,8 @@ public record FrameRunner(FrameWorkers workers) {
                 alive.run();
             }
         } catch (InterruptedException e) {
-            throw interrupted();
+            throw StepStoppedException.interrupted();
         }
-    }
-
-    private static StepStoppedException interrupted() {
-        Thread.currentThread().interrupt();
-        return new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, "interrupted");
     }
 
     /** The frames of a chunk on their way. */
@@ -164,7 +151,7 @@ public record FrameRunner(FrameWorkers workers) {
                 for (byte[] record : batch.await()) {
                     // Before the write, which an interrupted thread cannot do.
                     if (Thread.currentThread().isInterrupted()) {
-                        throw interrupted();
+                        throw StepStoppedException.interrupted();
                     }
                     records.accept(record);
                     written++;
@@ -222,7 +209,7 @@ public record FrameRunner(FrameWorkers workers) {
                         batch.fail(new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, e));
                     }
                 }
-                if (!step.sideBySide() && batch.done.getCount() > 0) {
+                if (!step.sideBySide() && !batch.records.isDone()) {
                     return;
                 }
             }
@@ -245,10 +232,8 @@ public record FrameRunner(FrameWorkers workers) {
         private final long bytes;
         private final List<I> inputs = new ArrayList<>();
         private final AtomicBoolean claimed = new AtomicBoolean();
-        private final CountDownLatch done = new CountDownLatch(1);
+        private final CompletableFuture<List<byte[]>> records = new CompletableFuture<>();
         private boolean handedOver;
-        private List<byte[]> records = List.of();
-        private @Nullable Throwable failure;
 
         Batch(FrameStep<I> step, int first, long bytes) {
             this.step = step;
@@ -262,48 +247,42 @@ public record FrameRunner(FrameWorkers workers) {
                 return;
             }
             try {
-                records = step.compute(inputs);
-                if (records.size() != inputs.size()) {
-                    throw new IllegalStateException(records.size() + " records for " + inputs.size() + " frames");
+                List<byte[]> computed = step.compute(inputs);
+                if (computed.size() != inputs.size()) {
+                    throw new IllegalStateException(computed.size() + " records for " + inputs.size() + " frames");
                 }
-                log.debug("computed {} {} to {}", step.unit(), first, first + records.size() - 1);
+                log.debug("computed {} {} to {}", step.unit(), first, first + computed.size() - 1);
+                records.complete(computed);
             } catch (RuntimeException | Error e) {
-                failure = e;
+                records.completeExceptionally(e);
             } finally {
                 // They may go while the records wait.
                 inputs.clear();
-                done.countDown();
             }
         }
 
         void fail(Throwable cause) {
             if (claimed.compareAndSet(false, true)) {
                 handedOver = true;
-                failure = cause;
-                done.countDown();
+                records.completeExceptionally(cause);
             }
         }
 
         List<byte[]> await() {
             try {
-                done.await();
+                return records.get();
             } catch (InterruptedException e) {
-                throw interrupted();
+                throw StepStoppedException.interrupted();
+            } catch (ExecutionException e) {
+                throw Failures.causeOf(e);
             }
-            if (failure instanceof Error error) {
-                throw error;
-            }
-            if (failure instanceof RuntimeException exception) {
-                throw exception;
-            }
-            return records;
         }
 
         /** Makes sure that the frames are not computed, or not any more. */
         void drop() {
             if (!claimed.compareAndSet(false, true)) {
-                // Also when interrupted: what the frames are read from is closed next.
-                Uninterruptibles.awaitUninterruptibly(done);
+                // It waits also when interrupted: what the frames are read from is closed next.
+                records.exceptionally(failure -> List.of()).join();
             }
         }
     }

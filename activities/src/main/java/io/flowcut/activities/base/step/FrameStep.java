@@ -5,8 +5,6 @@ import java.util.List;
 /**
  * A step that works frame by frame: what it reads of a frame, and how the frame's record is computed from that. {@link
  * FrameRunner} opens one for a chunk whose output is missing, and closes it when nothing is computed any more.
- *
- * @param <I> what one frame's computation needs
  */
 public interface FrameStep<I> extends AutoCloseable {
     /** Reads what a frame needs. Called by one thread, for each frame of the chunk in order. */

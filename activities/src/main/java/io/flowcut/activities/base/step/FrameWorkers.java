@@ -2,7 +2,6 @@ package io.flowcut.activities.base.step;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -25,12 +24,9 @@ public final class FrameWorkers implements AutoCloseable {
 
     /** A task in the queue of the threads. */
     private record Ranked(int place, long order, Runnable task) implements Runnable, Comparable<Ranked> {
-        private static final Comparator<Ranked> LATER_STEPS_FIRST =
-                Comparator.comparingInt(Ranked::place).reversed().thenComparingLong(Ranked::order);
-
         @Override
         public int compareTo(Ranked other) {
-            return LATER_STEPS_FIRST.compare(this, other);
+            return place == other.place ? Long.compare(order, other.order) : Integer.compare(other.place, place);
         }
 
         @Override
@@ -43,7 +39,6 @@ public final class FrameWorkers implements AutoCloseable {
      * Workers on threads of their own, until they are closed. Loads the native libraries, which threads that compute side
      * by side may not do.
      *
-     * @param threads at least 1
      * @param limit bytes of memory for frames in work, at least 1
      */
     public FrameWorkers(int threads, long limit) {
@@ -54,7 +49,6 @@ public final class FrameWorkers implements AutoCloseable {
                 threads, threads, 0, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), Daemons.named("frames-%d"));
     }
 
-    /** Frames that are computed at a time. */
     int threads() {
         return threads;
     }
@@ -68,7 +62,6 @@ public final class FrameWorkers implements AutoCloseable {
      * Takes memory, and waits for it. Only for callers that hold none: those that hold some would wait for each other.
      *
      * @return false when it was not there in time
-     * @throws InterruptedException when the thread is interrupted; nothing is taken then
      */
     synchronized boolean acquire(long bytes, Duration patience) throws InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
@@ -111,7 +104,6 @@ public final class FrameWorkers implements AutoCloseable {
         notifyAll();
     }
 
-    /** Bytes that are taken. */
     synchronized long used() {
         return used;
     }

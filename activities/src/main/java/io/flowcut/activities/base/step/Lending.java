@@ -10,8 +10,6 @@ import java.util.function.Supplier;
 /**
  * Lends instances of an algorithm that serve one caller at a time: one that is free, or a new one. So there are as many as
  * there were callers at a time. Thread-safe.
- *
- * @param <T> the algorithm
  */
 public final class Lending<T> implements AutoCloseable {
     private final Supplier<T> make;
@@ -19,10 +17,7 @@ public final class Lending<T> implements AutoCloseable {
     private final Deque<T> free = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
 
-    /**
-     * @param make makes an instance
-     * @param dispose lets go of one, when this is closed
-     */
+    /** @param dispose lets go of an instance, when this is closed */
     public Lending(Supplier<T> make, Consumer<T> dispose) {
         this.make = make;
         this.dispose = dispose;

@@ -14,8 +14,6 @@ import java.util.function.LongFunction;
 /**
  * Computes the values of the next positions on a thread of its own, so that they are ready when they are needed. The values
  * are the same as without it. Not thread-safe.
- *
- * @param <T> the value of a position
  */
 public final class ReadAhead<T> implements AutoCloseable {
     private final LongFunction<T> source;

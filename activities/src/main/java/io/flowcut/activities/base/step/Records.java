@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.step;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.workflows.error.FlowCutException;
@@ -9,7 +10,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,22 +21,14 @@ public final class Records implements AutoCloseable {
     private final DataInputStream in;
     private final Runnable remove;
 
-    /**
-     * @param name what messages call the file
-     * @param in its content; closed with this
-     * @param remove removes the file, which turned out to be damaged
-     */
+    /** @param remove removes the file, which turned out to be damaged */
     Records(String name, InputStream in, Runnable remove) {
         this.name = name;
         this.remove = remove;
         this.in = new DataInputStream(new BufferedInputStream(in, 1 << 16));
     }
 
-    /**
-     * Opens what a step made of a chunk.
-     *
-     * @throws FlowCutException of type LostArtifact when it is not there
-     */
+    /** @throws FlowCutException of type LostArtifact when it is not there */
     public static Records open(RecordStore store, StepKey key) {
         String name = key.step() + " " + key.hex();
         InputStream in = store.open(key.hex()).orElseThrow(() -> FlowCutException.lost(name, "gone", null));
@@ -45,10 +37,8 @@ public final class Records implements AutoCloseable {
 
     /** Writes the next record to a file. */
     public static void append(OutputStream out, byte[] record) throws IOException {
-        out.write(ByteBuffer.allocate(2 * Integer.BYTES)
-                .putInt(record.length)
-                .putInt(checksum(record))
-                .array());
+        out.write(Ints.toByteArray(record.length));
+        out.write(Ints.toByteArray(checksum(record)));
         out.write(record);
     }
 

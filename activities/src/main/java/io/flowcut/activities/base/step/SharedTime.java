@@ -8,48 +8,37 @@ public final class SharedTime {
     public static final SharedTime PROCESS = new SharedTime();
 
     private int steps;
-    /** Seconds that a step has got that was there from the beginning. */
     private double seconds;
-
     private long last = System.nanoTime();
 
     private SharedTime() {}
 
-    public synchronized Share begin() {
-        proceed();
-        steps++;
-        return new Share(seconds);
+    public Share begin() {
+        return new Share();
     }
 
-    private void proceed() {
+    /** Changes the number of steps, and returns the seconds that a step has got that was there from the beginning. */
+    private synchronized double proceed(int moreSteps) {
         long now = System.nanoTime();
         if (steps > 0) {
             seconds += (now - last) * 1e-9 / steps;
         }
         last = now;
+        steps += moreSteps;
+        return seconds;
     }
 
     /** The share of a step, until it is closed. */
     public final class Share implements AutoCloseable {
-        private final double before;
-
-        private Share(double before) {
-            this.before = before;
-        }
+        private final double before = proceed(1);
 
         public double seconds() {
-            synchronized (SharedTime.this) {
-                proceed();
-                return seconds - before;
-            }
+            return proceed(0) - before;
         }
 
         @Override
         public void close() {
-            synchronized (SharedTime.this) {
-                proceed();
-                steps--;
-            }
+            proceed(-1);
         }
     }
 }

@@ -23,6 +23,12 @@ public final class StepStoppedException extends RuntimeException {
         this.reason = reason;
     }
 
+    /** For a thread that was interrupted, which it stays. */
+    public static StepStoppedException interrupted() {
+        Thread.currentThread().interrupt();
+        return new StepStoppedException(Reason.INTERRUPTED, "interrupted");
+    }
+
     public Reason reason() {
         return reason;
     }

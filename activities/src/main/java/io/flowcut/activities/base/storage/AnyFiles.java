@@ -1,18 +1,18 @@
 package io.flowcut.activities.base.storage;
 
+import com.twelvemonkeys.imageio.metadata.Entry;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Files wherever they lie: each location says which file system serves it. S3 is reached when it is first needed. */
 public final class AnyFiles implements FileSystem, AutoCloseable {
-    private final StorageOptions options;
-    private final StorageListener listener;
-    private final S3Sizes sizes;
+    private final Supplier<S3Connection> connect;
     private @Nullable S3Connection connection;
 
     /** Opens files, and tells nobody what goes through them. */
@@ -21,9 +21,7 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     AnyFiles(StorageOptions options, StorageListener listener, S3Sizes sizes) {
-        this.options = options;
-        this.listener = listener;
-        this.sizes = sizes;
+        connect = () -> new S3Connection(options, listener, sizes);
     }
 
     private FileSystem of(Location place) {
@@ -32,7 +30,7 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
 
     private synchronized S3Connection connection() {
         if (connection == null) {
-            connection = new S3Connection(options, listener, sizes);
+            connection = connect.get();
         }
         return connection;
     }

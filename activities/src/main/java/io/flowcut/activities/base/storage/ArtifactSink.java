@@ -52,21 +52,17 @@ public final class ArtifactSink implements AutoCloseable {
         write(bytes, 0, bytes.length);
     }
 
-    /** Appends a part of an array. */
     public void write(byte[] bytes, int offset, int length) {
         digest.update(bytes, offset, length);
         size += length;
         try {
-            if (draft == null && size <= IN_MEMORY) {
-                beginning.write(bytes, offset, length);
-                return;
-            }
-            if (draft == null) {
+            if (draft == null && size > IN_MEMORY) {
                 draft = files.create(draftPlace);
                 beginning.writeTo(draft.stream());
                 beginning.reset();
             }
-            draft.stream().write(bytes, offset, length);
+            OutputStream out = draft == null ? beginning : draft.stream();
+            out.write(bytes, offset, length);
         } catch (IOException e) {
             throw DiskFiles.failure(draftPlace.parent(), e);
         }

@@ -45,10 +45,6 @@ public class ArtifactStore implements RecordStore {
 
     private final Path spills;
 
-    /**
-     * @param root the folder that all of the store lies in
-     * @param spills see {@link #spills}
-     */
     protected ArtifactStore(FileSystem files, Location root, StorageListener listener, Path spills) {
         this.spills = spills;
         this.files = files;
@@ -86,10 +82,8 @@ public class ArtifactStore implements RecordStore {
 
     public ArtifactRef put(String mediaType, Path file) {
         try (ArtifactSink sink = create(mediaType)) {
-            Files.copy(file, sink.stream());
+            DiskFiles.at(Location.of(file), () -> Files.copy(file, sink.stream()));
             return sink.commit();
-        } catch (IOException e) {
-            throw DiskFiles.failure(Location.of(file), e);
         }
     }
 
@@ -107,11 +101,7 @@ public class ArtifactStore implements RecordStore {
     }
 
     public byte[] read(ArtifactRef ref) {
-        try (InputStream in = open(ref)) {
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw DiskFiles.failure(object(ref.sha256()), e);
-        }
+        return DiskFiles.consume(object(ref.sha256()), open(ref), InputStream::readAllBytes);
     }
 
     /**
@@ -172,14 +162,13 @@ public class ArtifactStore implements RecordStore {
 
         @Override
         public void close() throws IOException {
-            try {
+            try (in) {
                 if (!ended) {
                     // One byte more than may be left, or the end is not seen.
                     skip(LEFT_TO_CLOSING + 1);
                 }
             } finally {
                 ended = true;
-                in.close();
             }
         }
     }
@@ -232,8 +221,7 @@ public class ArtifactStore implements RecordStore {
 
     /** Records what the step with this key produced. */
     public void link(String key, ArtifactRef ref) {
-        Link link = new Link(ref.mediaType(), ref.sha256(), ref.size());
-        files.write(keyFile(key), out -> out.write(Json.COMPACT.writeValueAsBytes(link)));
+        files.write(keyFile(key), out -> out.write(Json.bytes(new Link(ref.mediaType(), ref.sha256(), ref.size()))));
     }
 
     @Override
@@ -254,10 +242,8 @@ public class ArtifactStore implements RecordStore {
     @Override
     public void write(String key, Content content) {
         try (ArtifactSink sink = create(RECORDS)) {
-            content.writeTo(sink.stream());
+            DiskFiles.at(keyFile(key), () -> content.writeTo(sink.stream()));
             link(key, sink.commit());
-        } catch (IOException e) {
-            throw DiskFiles.failure(keyFile(key), e);
         }
     }
 
@@ -295,11 +281,7 @@ public class ArtifactStore implements RecordStore {
         return folder("keys/" + requireKey(key).substring(0, 2) + "/" + key);
     }
 
-    /**
-     * Returns the key.
-     *
-     * @throws FlowCutException of type Storage when it could lead out of its folder
-     */
+    /** Refuses a key that could lead out of its folder. */
     static String requireKey(String key) {
         if (!KEY.matcher(key).matches()) {
             throw FlowCutException.storage(key, "not a key", null);

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.apache.commons.lang3.function.FailableConsumer;
+import org.apache.commons.lang3.function.FailableFunction;
 
 /** Records of frames whose numbers are deflated. */
 public final class Deflated {
@@ -19,21 +21,13 @@ public final class Deflated {
 
     private Deflated() {}
 
-    public interface Writer {
-        void write(DataOutputStream out) throws IOException;
-    }
-
-    public interface Reader<T> {
-        T read(DataInputStream in) throws IOException;
-    }
-
     /** @param level as {@link Deflater} takes it */
-    public static byte[] encode(int level, Writer writer) {
+    public static byte[] encode(int level, FailableConsumer<DataOutputStream, IOException> writer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Deflater deflater = new Deflater(level);
         try (DataOutputStream out =
                 new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater, 1 << 13)))) {
-            writer.write(out);
+            writer.accept(out);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
         } finally {
@@ -46,10 +40,10 @@ public final class Deflated {
      * @param what the content of the record, for the message
      * @throws FlowCutException of type Storage when it is damaged
      */
-    public static <T> T decode(String what, byte[] record, Reader<T> reader) {
+    public static <T> T decode(String what, byte[] record, FailableFunction<DataInputStream, T, IOException> reader) {
         try (DataInputStream in = new DataInputStream(
                 new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(record))))) {
-            return reader.read(in);
+            return reader.apply(in);
         } catch (IOException e) {
             throw FlowCutException.storage(what, "damaged: " + e.getMessage(), e);
         }

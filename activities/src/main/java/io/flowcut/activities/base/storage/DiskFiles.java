@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import com.twelvemonkeys.imageio.metadata.Entry;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedOutputStream;
@@ -28,7 +29,9 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.function.FailableFunction;
 import org.apache.commons.lang3.function.FailableRunnable;
+import org.apache.commons.lang3.function.FailableSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Files on local and mounted disks. A file is written beside its place, under a name that is shown to nobody, and renamed. */
@@ -56,19 +59,13 @@ public final class DiskFiles implements FileSystem {
     @Override
     public Optional<Entry> stat(Location place) {
         Path path = path(place);
-        if (!Files.exists(path)) {
-            if (Files.isSymbolicLink(path)) {
-                throw FlowCutException.badInput(place, "a link that leads nowhere");
-            }
-            return Optional.empty();
+        if (Files.exists(path)) {
+            return ifThere(place, () -> entry(path, Files.readAttributes(path, BasicFileAttributes.class)));
         }
-        try {
-            return Optional.of(entry(path, Files.readAttributes(path, BasicFileAttributes.class)));
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw failure(place, e);
+        if (Files.isSymbolicLink(path)) {
+            throw FlowCutException.badInput(place, "a link that leads nowhere");
         }
+        return Optional.empty();
     }
 
     private static Entry entry(Path path, BasicFileAttributes attributes) {
@@ -85,7 +82,7 @@ public final class DiskFiles implements FileSystem {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(path(folder))) {
             for (Path file : files) {
                 if (!isDraft(file)) {
-                    listed(file).ifPresent(found);
+                    ifThere(folder, () -> listed(file)).ifPresent(found);
                 }
             }
         } catch (NoSuchFileException e) {
@@ -96,13 +93,9 @@ public final class DiskFiles implements FileSystem {
     }
 
     /** A link that leads nowhere is shown, too; who opens it finds that nothing is there. */
-    private static Optional<Entry> listed(Path file) throws IOException {
+    private static Entry listed(Path file) throws IOException {
         LinkOption[] follow = Files.exists(file) ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
-        try {
-            return Optional.of(entry(file, Files.readAttributes(file, BasicFileAttributes.class, follow)));
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
-        }
+        return entry(file, Files.readAttributes(file, BasicFileAttributes.class, follow));
     }
 
     private static boolean isDraft(Path file) {
@@ -140,25 +133,13 @@ public final class DiskFiles implements FileSystem {
 
     @Override
     public Optional<InputStream> open(Location file) {
-        if (!Files.isRegularFile(path(file))) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(Files.newInputStream(path(file)));
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw failure(file, e);
-        }
+        Path path = path(file);
+        return Files.isRegularFile(path) ? ifThere(file, () -> Files.newInputStream(path)) : Optional.empty();
     }
 
     @Override
     public Draft create(Location file) {
-        try {
-            return new DiskDraft(path(file));
-        } catch (IOException e) {
-            throw failure(file, e);
-        }
+        return get(file, () -> new DiskDraft(path(file)));
     }
 
     private final class DiskDraft implements Draft {
@@ -291,18 +272,46 @@ public final class DiskFiles implements FileSystem {
         }
     }
 
+    /** The same with a result. */
+    static <T> T get(Location place, FailableSupplier<T, IOException> work) {
+        try {
+            return work.get();
+        } catch (IOException e) {
+            throw failure(place, e);
+        }
+    }
+
+    /** The same with a file that may be gone. */
+    static <T> Optional<T> ifThere(Location place, FailableSupplier<T, IOException> work) {
+        try {
+            return Optional.of(work.get());
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure(place, e);
+        }
+    }
+
+    /** The same with a stream, which is closed afterwards. */
+    static <T> T consume(Location place, InputStream in, FailableFunction<InputStream, T, IOException> reader) {
+        try (in) {
+            return reader.apply(in);
+        } catch (IOException e) {
+            throw failure(place, e);
+        }
+    }
+
     /** One line for the user: what the operating system says, without Java's class names. */
     static FlowCutException failure(Location place, Exception e) {
         if (e instanceof AccessDeniedException) {
             // Waiting does not help.
             return new FlowCutException(ErrorType.BAD_INPUT, place + ": access denied", e);
         }
+        if (e instanceof NoSuchFileException || e instanceof ClosedByInterruptException) {
+            return FlowCutException.storage(place, e instanceof NoSuchFileException ? "missing" : "interrupted", e);
+        }
         String text = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
-        String cause = e instanceof NoSuchFileException
-                ? "missing"
-                : e instanceof ClosedByInterruptException
-                        ? "interrupted"
-                        : text == null ? e.getClass().getSimpleName() : text;
+        String cause = text == null ? e.getClass().getSimpleName() : text;
         return FlowCutException.storage(
                 place, cause.contains("No space left") ? "no space left on the disk" : cause, e);
     }

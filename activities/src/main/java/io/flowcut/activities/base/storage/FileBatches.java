@@ -1,6 +1,9 @@
 package io.flowcut.activities.base.storage;
 
+import io.flowcut.activities.base.storage.FileSystem.Entry;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -29,12 +32,18 @@ public final class FileBatches {
     public static void read(
             ArtifactStore store,
             StepKey step,
-            List<FileSystem.Entry> files,
-            Function<FileSystem.Entry, byte[]> read,
-            BiConsumer<FileSystem.Entry, byte[]> results) {
-        List<FileSystem.Entry> batch = new ArrayList<>();
+            List<Entry> files,
+            Function<Entry, byte[]> read,
+            BiConsumer<Entry, byte[]> results) {
+        List<Entry> batch = new ArrayList<>();
+        Runnable endBatch = () -> {
+            Iterator<byte[]> contents =
+                    Arrays.asList(readBatch(store, step, batch, read)).iterator();
+            batch.forEach(file -> results.accept(file, contents.next()));
+            batch.clear();
+        };
         long bytes = 0;
-        for (FileSystem.Entry file : files) {
+        for (Entry file : files) {
             if (file.location().path().isPresent()) {
                 results.accept(file, read.apply(file));
                 continue;
@@ -42,42 +51,28 @@ public final class FileBatches {
             batch.add(file);
             bytes += file.size();
             if (batch.size() == MOST_FILES || bytes >= MOST_BYTES || endsBatch(file)) {
-                readBatch(store, step, batch, read, results);
-                batch.clear();
+                endBatch.run();
                 bytes = 0;
             }
         }
-        readBatch(store, step, batch, read, results);
+        if (!batch.isEmpty()) {
+            endBatch.run();
+        }
     }
 
-    private static boolean endsBatch(FileSystem.Entry file) {
+    private static boolean endsBatch(Entry file) {
         return Integer.parseInt(Sha256.of(file.location().uri()).substring(0, 4), 16) % USUAL_FILES == 0;
     }
 
-    private static void readBatch(
-            ArtifactStore store,
-            StepKey step,
-            List<FileSystem.Entry> batch,
-            Function<FileSystem.Entry, byte[]> read,
-            BiConsumer<FileSystem.Entry, byte[]> results) {
-        if (batch.isEmpty()) {
-            return;
-        }
-        Sha256 state = new Sha256();
-        batch.forEach(file ->
-                state.text(file.location().uri()).text(file.size() + " " + file.modified() + " " + file.stamp()));
-        String key = step.input(state.hex()).hex();
-        byte[][] contents = StoredJson.find(store, key, byte[][].class).orElseGet(() -> {
+    private static byte[][] readBatch(
+            ArtifactStore store, StepKey step, List<Entry> batch, Function<Entry, byte[]> read) {
+        Sha256 digest = new Sha256();
+        batch.forEach(digest::state);
+        return StoredJson.computeIfAbsent(store, step.input(digest.hex()).hex(), byte[][].class, () -> {
             byte[][] fresh = new byte[batch.size()][];
-            Parallel.forEach(
-                    AT_A_TIME,
-                    IntStream.range(0, fresh.length).boxed().toList(),
-                    i -> fresh[i] = read.apply(batch.get(i)));
-            StoredJson.keep(store, key, fresh);
+            List<Integer> indices = IntStream.range(0, fresh.length).boxed().toList();
+            Parallel.forEach(AT_A_TIME, indices, i -> fresh[i] = read.apply(batch.get(i)));
             return fresh;
         });
-        for (int i = 0; i < contents.length; i++) {
-            results.accept(batch.get(i), contents[i]);
-        }
     }
 }

@@ -21,8 +21,6 @@ public interface FileSystem {
      * What is known about a file without reading it.
      *
      * @param folder whether it is a folder; of a folder only the stamp counts
-     * @param size length in bytes
-     * @param modified when it was written last
      * @param stamp tells it from another one that takes its place; empty where nothing does
      */
     record Entry(Location location, boolean folder, long size, Instant modified, String stamp) {}
@@ -55,13 +53,7 @@ public interface FileSystem {
 
     /** The content of a small file; empty when there is none. */
     default Optional<byte[]> read(Location file) {
-        return open(file).map(opened -> {
-            try (InputStream in = opened) {
-                return in.readAllBytes();
-            } catch (IOException e) {
-                throw DiskFiles.failure(file, e);
-            }
-        });
+        return open(file).map(in -> DiskFiles.consume(file, in, InputStream::readAllBytes));
     }
 
     /** Begins a file, in place of one that may be there. */

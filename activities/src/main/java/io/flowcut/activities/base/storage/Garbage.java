@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import io.flowcut.activities.base.storage.FileSystem.Entry;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -12,13 +13,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * of JSON, whatever they describe: an {@link ArtifactRef} is known by its media type and digest, which stand side by side
  * wherever one is written.
  */
-public final class Garbage {
+public record Garbage(ArtifactStore store) {
     private static final Logger LOG = LoggerFactory.getLogger(Garbage.class);
     private static final Pattern REFERENCE =
             Pattern.compile("\"mediaType\"\\s*:\\s*\"([^\"]*)\"\\s*,\\s*\"sha256\"\\s*:\\s*\"([0-9a-f]{64})\"");
@@ -37,38 +39,30 @@ public final class Garbage {
     private static final int OVERLAP = 512;
 
     private static final int PIECE = 1 << 20;
-    private static final int KEYS_AT_A_TIME = 16;
+    private static final int JUDGED_AT_A_TIME = 16;
     /** Files that are judged before the next are listed. */
     private static final int PAGE = 1000;
-
-    private final ArtifactStore store;
-    private final FileSystem files;
-
-    public Garbage(ArtifactStore store) {
-        this.store = store;
-        files = store.files();
-    }
 
     /** The manifests that {@link ArtifactStore#keep} stored, by their ids. */
     public Map<String, byte[]> manifests() {
         Map<String, byte[]> found = new TreeMap<>();
-        files.walk(
-                store.folder("manifests"),
-                entry -> files.read(entry.location())
-                        .ifPresent(content -> found.put(entry.location().name(), content)));
+        store.files().walk(store.folder("manifests"), entry -> {
+            Location file = entry.location();
+            store.files().read(file).ifPresent(content -> found.put(file.name(), content));
+        });
         return found;
     }
 
     public void forget(String id) {
-        files.delete(store.folder("manifests").resolve(ArtifactStore.requireKey(id)));
+        store.files().delete(store.folder("manifests").resolve(ArtifactStore.requireKey(id)));
     }
 
     /**
      * The SHA-256 of all objects that manifests lead to. What only an object leads to that the store has lost is not found,
      * and no run would find it either.
      */
-    Set<String> live(Collection<byte[]> manifests) {
-        Set<String> live = new HashSet<>();
+    private Set<String> live(Collection<byte[]> manifests) {
+        Set<String> live = ConcurrentHashMap.newKeySet();
         Deque<ArtifactRef> toRead = new ArrayDeque<>();
         for (byte[] manifest : manifests) {
             follow(new String(manifest, StandardCharsets.UTF_8), live, toRead);
@@ -119,83 +113,50 @@ public final class Garbage {
      *
      * @param grace what was written within this time stays, for a run may be about to refer to it; longer than the longest
      *     step of a running worker
-     * @param dryRun whether to count only
      */
     public Collected collect(Collection<byte[]> manifests, Duration grace, boolean dryRun) {
-        Sweep sweep = new Sweep(live(manifests), Instant.now().minus(grace), dryRun);
+        Set<String> live = live(manifests);
+        Instant oldest = Instant.now().minus(grace);
+        Predicate<Entry> isOld = file -> file.modified().isBefore(oldest);
         // Keys go first: were it the other way round, a key could be found whose object is about to vanish.
-        files.walk(store.folder("keys"), sweep::key);
-        sweep.judgeKeys();
-        files.walk(store.folder("objects"), sweep::object);
-        files.walk(store.folder("tmp"), sweep::draft);
-        sweep.delete();
-        return new Collected(sweep.keys, sweep.objects, sweep.bytes);
+        LongSummaryStatistics keys = sweep("keys", dryRun, key -> {
+            Optional<String> object = store.readLink(key.location()).map(ArtifactRef::sha256);
+            if (isOld.test(key)) {
+                return object.filter(live::contains).isEmpty();
+            }
+            object.ifPresent(live::add);
+            return false;
+        });
+        Predicate<Entry> isUnused = object -> !live.contains(object.location().name());
+        LongSummaryStatistics objects = sweep("objects", dryRun, isOld.and(isUnused));
+        sweep("tmp", dryRun, isOld);
+        return new Collected((int) keys.getCount(), (int) objects.getCount(), objects.getSum());
     }
 
-    private final class Sweep {
-        private final Set<String> live;
-        private final Instant oldest;
-        private final boolean dryRun;
-        private final List<FileSystem.Entry> page = new ArrayList<>();
-        private final List<Location> doomed = new ArrayList<>();
-        private int keys;
-        private int objects;
-        private long bytes;
-
-        Sweep(Set<String> live, Instant oldest, boolean dryRun) {
-            this.live = live;
-            this.oldest = oldest;
-            this.dryRun = dryRun;
-        }
-
-        private boolean isOld(FileSystem.Entry entry) {
-            return entry.modified().isBefore(oldest);
-        }
-
-        void key(FileSystem.Entry entry) {
-            page.add(entry);
-            if (page.size() == PAGE) {
-                judgeKeys();
-            }
-        }
-
-        void judgeKeys() {
-            Map<FileSystem.Entry, Optional<ArtifactRef>> read = new ConcurrentHashMap<>();
-            Parallel.forEach(KEYS_AT_A_TIME, page, key -> read.put(key, store.readLink(key.location())));
-            read.forEach((key, ref) -> {
-                if (!isOld(key)) {
-                    ref.ifPresent(kept -> live.add(kept.sha256()));
-                } else if (ref.filter(found -> live.contains(found.sha256())).isEmpty()) {
-                    keys++;
-                    doomed.add(key.location());
+    /** Removes the garbage from a folder of the store, and returns the sizes of those files. */
+    private LongSummaryStatistics sweep(String folder, boolean dryRun, Predicate<Entry> isGarbage) {
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        List<Entry> page = new ArrayList<>();
+        Runnable endPage = () -> {
+            Set<Entry> garbage = ConcurrentHashMap.newKeySet();
+            Parallel.forEach(JUDGED_AT_A_TIME, page, file -> {
+                if (isGarbage.test(file)) {
+                    garbage.add(file);
                 }
             });
-            page.clear();
-            delete();
-        }
-
-        void object(FileSystem.Entry entry) {
-            if (isOld(entry) && !live.contains(entry.location().name())) {
-                objects++;
-                bytes += entry.size();
-                draft(entry);
-            }
-        }
-
-        void draft(FileSystem.Entry entry) {
-            if (isOld(entry)) {
-                doomed.add(entry.location());
-            }
-            if (doomed.size() == PAGE) {
-                delete();
-            }
-        }
-
-        void delete() {
+            garbage.forEach(file -> sizes.accept(file.size()));
             if (!dryRun) {
-                files.delete(doomed);
+                store.files().delete(garbage.stream().map(Entry::location).toList());
             }
-            doomed.clear();
-        }
+            page.clear();
+        };
+        store.files().walk(store.folder(folder), file -> {
+            page.add(file);
+            if (page.size() == PAGE) {
+                endPage.run();
+            }
+        });
+        endPage.run();
+        return sizes;
     }
 }

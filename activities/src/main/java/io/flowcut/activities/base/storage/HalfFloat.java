@@ -8,7 +8,6 @@ import org.bytedeco.javacpp.indexer.HalfIndexer;
  * 2^-11.
  */
 public final class HalfFloat {
-    /** Largest finite half. */
     public static final float MAX_VALUE = 65504f;
 
     /** The value of each half, by its bits. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.function.FailableFunction;
 
 /** JSON as the program writes it where nothing else is asked of it. */
 public final class Json {
@@ -26,7 +27,7 @@ public final class Json {
 
     /** One of the program's own objects on one line. */
     public static String text(Object value) {
-        return text(COMPACT, value);
+        return write(value, COMPACT::writeValueAsString);
     }
 
     /** The same with a newline, in UTF-8: a line of a file of JSON lines. */
@@ -36,16 +37,12 @@ public final class Json {
 
     /** The content of a file for people to read. */
     public static byte[] readable(Object value) {
-        return (text(READABLE, value) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (write(value, READABLE::writeValueAsString) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** The content of an artifact. Unlike {@link #text}, it escapes characters beyond 16 bits, and digests depend on that. */
     public static byte[] bytes(Object value) {
-        try {
-            return COMPACT.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw unwritable(value, e);
-        }
+        return write(value, COMPACT::writeValueAsBytes);
     }
 
     /** Reads back what this process wrote. */
@@ -72,9 +69,9 @@ public final class Json {
         return COMPACT.readerFor(type).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
     }
 
-    private static String text(JsonMapper mapper, Object value) {
+    private static <T> T write(Object value, FailableFunction<Object, T, JsonProcessingException> writer) {
         try {
-            return mapper.writeValueAsString(value);
+            return writer.apply(value);
         } catch (JsonProcessingException e) {
             throw unwritable(value, e);
         }

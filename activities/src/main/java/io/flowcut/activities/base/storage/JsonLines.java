@@ -3,16 +3,17 @@ package io.flowcut.activities.base.storage;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.google.common.collect.Lists;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
  * An artifact of compressed JSON lines in the making, one object a line, so that neither writer nor reader holds more than one.
@@ -50,7 +51,6 @@ public final class JsonLines implements AutoCloseable {
         count++;
     }
 
-    /** Number of objects so far. */
     public int count() {
         return count;
     }
@@ -82,38 +82,25 @@ public final class JsonLines implements AutoCloseable {
     /** The same with a reader of the caller's. */
     public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects) {
         InputStream stream = store.open(lines);
-        try {
-            return new Reader<>(lines.uri(), objects.readValues(new GZIPInputStream(stream, 1 << 16)));
-        } catch (IOException e) {
-            throw unreadable(lines.uri(), e);
-        }
+        return new Reader<>(
+                lines.uri(), reading(lines.uri(), () -> objects.readValues(new GZIPInputStream(stream, 1 << 16))));
     }
 
     public static <T> List<T> read(ArtifactStore store, ArtifactRef lines, Class<T> type) {
-        List<T> all = new ArrayList<>();
         try (Reader<T> reader = open(store, lines, type)) {
-            reader.forEachRemaining(all::add);
+            return Lists.newArrayList(reader);
         }
-        return all;
     }
 
     public record Reader<T>(String name, MappingIterator<T> objects) implements Iterator<T>, AutoCloseable {
         @Override
         public boolean hasNext() {
-            try {
-                return objects.hasNextValue();
-            } catch (IOException e) {
-                throw unreadable(name, e);
-            }
+            return reading(name, objects::hasNextValue);
         }
 
         @Override
         public T next() {
-            try {
-                return objects.nextValue();
-            } catch (IOException e) {
-                throw unreadable(name, e);
-            }
+            return reading(name, objects::nextValue);
         }
 
         @Override
@@ -123,6 +110,14 @@ public final class JsonLines implements AutoCloseable {
             } catch (IOException e) {
                 throw unreadable(name, e);
             }
+        }
+    }
+
+    private static <T> T reading(String name, FailableSupplier<T, IOException> work) {
+        try {
+            return work.get();
+        } catch (IOException e) {
+            throw unreadable(name, e);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,6 @@ public final class Location {
         this.key = key;
     }
 
-    /** A path of this machine. */
     public static Location of(Path path) {
         return new Location(path, "", "");
     }
@@ -69,19 +69,16 @@ public final class Location {
             return of(SpelledPath.onDisk(Path.of(text)));
         } catch (URISyntaxException | IllegalArgumentException | FileSystemNotFoundException e) {
             String reason = e instanceof InvalidPathException invalid ? invalid.getReason() : e.getMessage();
+            String printable = String.valueOf(reason).replaceAll("\\p{Cntrl}", "?");
             throw new FlowCutException(
-                    ErrorType.BAD_INPUT,
-                    shown + ": not a path that can be read ("
-                            + String.valueOf(reason).replaceAll("\\p{Cntrl}", "?") + ")",
-                    e);
+                    ErrorType.BAD_INPUT, shown + ": not a path that can be read (" + printable + ")", e);
         }
     }
 
     private static Location inS3(String text, String shown) {
         String rest = text.regionMatches(true, 0, S3, 0, S3.length()) ? text.substring(S3.length()) : "";
-        int slash = rest.indexOf('/');
-        String bucket = slash < 0 ? rest : rest.substring(0, slash);
-        String key = slash < 0 ? "" : rest.substring(slash + 1);
+        String bucket = StringUtils.substringBefore(rest, '/');
+        String key = StringUtils.substringAfter(rest, '/');
         if (!BUCKET.matcher(bucket).matches()) {
             throw FlowCutException.badInput(shown, "not of the form s3://bucket/prefix");
         }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.commons.lang3.StringUtils;
 
 /**
  * Knows what this program wrote itself, so that outputs may lie among inputs. The outputs of a run are known by their names
@@ -58,9 +59,8 @@ public final class OwnOutputs {
      * @param path of a file in the folder, with {@code /} between its parts
      */
     public static void exported(FileSystem files, Location folder, String path) {
-        int slash = path.indexOf('/');
-        String name = slash < 0 ? path : path.substring(0, slash);
-        if (slash < 0 && !IMAGE_OR_VIDEO.matcher(name).find()) {
+        String name = StringUtils.substringBefore(path, '/');
+        if (name.equals(path) && !IMAGE_OR_VIDEO.matcher(name).find()) {
             return;
         }
         Set<String> names = new TreeSet<>(exports(files, folder));

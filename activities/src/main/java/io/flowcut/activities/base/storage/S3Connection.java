@@ -3,8 +3,8 @@ package io.flowcut.activities.base.storage;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -37,7 +37,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * How S3 is reached: region, credentials by the AWS SDK's default chain, repetitions with growing pauses, and failures in
  * one line that holds no credential. Thread-safe.
  */
-final class S3Connection implements AutoCloseable {
+record S3Connection(StorageOptions options, StorageListener listener, S3Sizes sizes, S3Client client)
+        implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     /** No byte for so long means that the connection is dead. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
@@ -54,30 +55,9 @@ final class S3Connection implements AutoCloseable {
     private static final BackoffStrategy PAUSES =
             BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(100), Duration.ofSeconds(20));
 
-    private final StorageOptions options;
-    private final StorageListener listener;
-    private final S3Sizes sizes;
-    private final S3Client client;
-
-    /** Prepares the client; nothing is called yet. */
+    /** Nothing is called yet. */
     S3Connection(StorageOptions options, StorageListener listener, S3Sizes sizes) {
-        this.options = options;
-        this.listener = listener;
-        this.sizes = sizes;
-        client = open(options.retries() + 1);
-    }
-
-    S3Client client() {
-        return client;
-    }
-
-    StorageListener listener() {
-        return listener;
-    }
-
-    /** How large objects are sent and copied. */
-    S3Sizes sizes() {
-        return sizes;
+        this(options, listener, sizes, open(options, listener, options.retries() + 1));
     }
 
     /** Lets an attempt at a call last as long as so many bytes may take. */
@@ -85,12 +65,7 @@ final class S3Connection implements AutoCloseable {
         return call -> call.apiCallAttemptTimeout(ATTEMPT.plus(Duration.ofSeconds(bytes / SLOWEST)));
     }
 
-    /** A folder of this machine for what is on its way. */
-    Path scratch() {
-        return options.scratch();
-    }
-
-    private S3Client open(int attempts) {
+    private static S3Client open(StorageOptions options, StorageListener listener, int attempts) {
         ClientOverrideConfiguration.Builder override = ClientOverrideConfiguration.builder()
                 // Without the SDK's budget, which would give up early when several calls meet one outage.
                 .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
@@ -122,14 +97,14 @@ final class S3Connection implements AutoCloseable {
                 // Contents are verified by their SHA-256; many S3-compatible services know no other checksums.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .region(region());
+                .region(region(options));
         if (!options.endpoint().isEmpty()) {
             builder.endpointOverride(URI.create(options.endpoint()));
         }
         return builder.build();
     }
 
-    private Region region() {
+    private static Region region(StorageOptions options) {
         if (!options.region().isEmpty()) {
             return Region.of(options.region());
         }
@@ -159,18 +134,12 @@ final class S3Connection implements AutoCloseable {
         }
 
         @Override
-        public void close() {
-            // Nothing is held.
-        }
+        public void close() {}
     }
 
-    /**
-     * Finds out quickly, with few repetitions, whether a bucket can be reached.
-     *
-     * @throws FlowCutException of type Storage that says why not
-     */
+    /** Finds out quickly, with few repetitions, whether a bucket can be reached, and throws why not. */
     void check(Location place) {
-        try (S3Client quick = open(CHECK_ATTEMPTS)) {
+        try (S3Client quick = open(options, listener, CHECK_ATTEMPTS)) {
             quick.headBucket(request -> request.bucket(place.bucket()));
         } catch (SdkException e) {
             throw isMissing(e) ? FlowCutException.storage(place, "no such bucket", null) : failure(place, e);
@@ -202,7 +171,7 @@ final class S3Connection implements AutoCloseable {
         return FlowCutException.storage(place, cause(e), null);
     }
 
-    private static String cause(SdkException e) {
+    static String cause(SdkException e) {
         if (e instanceof S3Exception s3) {
             return serviceCause(s3);
         }
@@ -224,20 +193,22 @@ final class S3Connection implements AutoCloseable {
     }
 
     private static String serviceCause(S3Exception e) {
-        String code = e.awsErrorDetails() == null
-                ? ""
-                : String.valueOf(e.awsErrorDetails().errorCode());
+        String code = errorCode(e);
+        String other = ("S3 answers " + e.statusCode() + " " + FlowCutException.oneLine(code)).strip();
         return switch (code) {
             case "NoSuchBucket" -> "no such bucket";
             case "NoSuchKey" -> "missing";
             case "AccessDenied" -> "access denied";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch" -> "the credentials are refused (" + code + ")";
-            default ->
-                e.statusCode() == 404
-                        ? "missing"
-                        : "S3 answers " + e.statusCode()
-                                + (code.isEmpty() || code.equals("null") ? "" : " " + FlowCutException.oneLine(code));
+            default -> isMissing(e) ? "missing" : other;
         };
+    }
+
+    /** Empty where the answer has none. */
+    static String errorCode(S3Exception e) {
+        return e.awsErrorDetails() == null
+                ? ""
+                : Objects.toString(e.awsErrorDetails().errorCode(), "");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import com.twelvemonkeys.imageio.metadata.Entry;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -13,16 +14,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Files in S3, an object each; a folder is what the keys of objects start with. */
 final class S3Files implements FileSystem {
@@ -47,37 +50,36 @@ final class S3Files implements FileSystem {
         return folder(place).or(() -> object(place));
     }
 
-    Optional<Entry> object(Location file) {
+    private Optional<Entry> object(Location file) {
         if (file.key().isEmpty()) {
             return Optional.empty();
         }
-        try {
-            HeadObjectResponse head =
-                    client.headObject(request -> request.bucket(file.bucket()).key(file.key()));
-            return Optional.of(
-                    new Entry(file, /* folder= */ false, head.contentLength(), head.lastModified(), head.eTag()));
-        } catch (SdkException e) {
-            return missing(file, e);
-        }
+        var request = HeadObjectRequest.builder().bucket(file.bucket()).key(file.key());
+        return ifThere(file, () -> client.headObject(request.build()))
+                .map(head ->
+                        new Entry(file, /* folder= */ false, head.contentLength(), head.lastModified(), head.eTag()));
     }
 
     private Optional<Entry> folder(Location folder) {
-        try {
-            boolean holdsSomething = client.listObjectsV2(request -> request.bucket(folder.bucket())
-                            .prefix(prefix(folder))
-                            .maxKeys(1))
-                    .hasContents();
-            return holdsSomething ? Optional.of(folderEntry(folder)) : Optional.empty();
-        } catch (SdkException e) {
-            return missing(folder, e);
-        }
+        ListObjectsV2Request first = listing(folder).maxKeys(1).build();
+        return ifThere(folder, () -> client.listObjectsV2(first))
+                .filter(ListObjectsV2Response::hasContents)
+                .map(page -> folderEntry(folder));
     }
 
-    private static <T> Optional<T> missing(Location place, SdkException e) {
-        if (S3Connection.isMissing(e)) {
-            return Optional.empty();
+    private static ListObjectsV2Request.Builder listing(Location folder) {
+        return ListObjectsV2Request.builder().bucket(folder.bucket()).prefix(prefix(folder));
+    }
+
+    private static <T> Optional<T> ifThere(Location place, Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (SdkException e) {
+            if (S3Connection.isMissing(e)) {
+                return Optional.empty();
+            }
+            throw S3Connection.failure(place, e);
         }
-        throw S3Connection.failure(place, e);
     }
 
     private static Entry folderEntry(Location folder) {
@@ -91,50 +93,41 @@ final class S3Files implements FileSystem {
 
     @Override
     public void list(Location folder, Consumer<Entry> found) {
-        pages(folder, "/", page -> {
-            show(folder, page, found);
-            page.commonPrefixes()
-                    .forEach(below -> found.accept(folderEntry(folder.resolve(below.prefix()
-                            .substring(prefix(folder).length(), below.prefix().length() - 1)))));
-        });
+        show(folder, "/", found);
     }
 
     @Override
     public void walk(Location folder, Consumer<Entry> found) {
-        pages(folder, null, page -> show(folder, page, found));
+        show(folder, null, found);
     }
 
-    private void pages(Location folder, @Nullable String delimiter, Consumer<ListObjectsV2Response> pages) {
-        ListObjectsV2Request request = ListObjectsV2Request.builder()
-                .bucket(folder.bucket())
-                .prefix(prefix(folder))
-                .delimiter(delimiter)
-                .build();
+    /** @param delimiter makes one entry of each folder below; null for all files in them */
+    private void show(Location folder, @Nullable String delimiter, Consumer<Entry> found) {
+        int prefix = prefix(folder).length();
         try {
-            client.listObjectsV2Paginator(request).forEach(pages);
+            for (var page : client.listObjectsV2Paginator(
+                    listing(folder).delimiter(delimiter).build())) {
+                for (S3Object object : page.contents()) {
+                    // Some tools keep an empty object for a folder itself.
+                    if (object.key().length() > prefix) {
+                        Location file = folder.resolve(object.key().substring(prefix));
+                        found.accept(new Entry(
+                                file, /* folder= */ false, object.size(), object.lastModified(), object.eTag()));
+                    }
+                }
+                for (CommonPrefix below : page.commonPrefixes()) {
+                    String key = below.prefix();
+                    found.accept(folderEntry(folder.resolve(key.substring(prefix, key.length() - 1))));
+                }
+            }
         } catch (SdkException e) {
             throw S3Connection.failure(folder, e);
         }
     }
 
-    private static void show(Location folder, ListObjectsV2Response page, Consumer<Entry> found) {
-        int prefix = prefix(folder).length();
-        page.contents().forEach(object -> {
-            // Some tools keep an empty object for a folder itself.
-            if (object.key().length() > prefix) {
-                Location file = folder.resolve(object.key().substring(prefix));
-                found.accept(new Entry(file, /* folder= */ false, object.size(), object.lastModified(), object.eTag()));
-            }
-        });
-    }
-
     @Override
     public Optional<InputStream> open(Location file) {
-        try {
-            return Optional.of(new Download(file));
-        } catch (SdkException e) {
-            return missing(file, e);
-        }
+        return ifThere(file, () -> new Download(file));
     }
 
     /** Reads an object, on from where it was when the connection breaks. */
@@ -150,18 +143,15 @@ final class S3Files implements FileSystem {
 
         Download(Location file) {
             this.file = file;
-            body = client.getObject(request(0, null));
+            body = fetch(null);
             etag = body.response().eTag();
             size = body.response().contentLength();
         }
 
-        private GetObjectRequest request(long from, @Nullable String same) {
-            return GetObjectRequest.builder()
-                    .bucket(file.bucket())
-                    .key(file.key())
-                    .range(from == 0 ? null : "bytes=" + from + "-")
-                    .ifMatch(same)
-                    .build();
+        private ResponseInputStream<GetObjectResponse> fetch(@Nullable String same) {
+            String range = position == 0 ? null : "bytes=" + position + "-";
+            return client.getObject(request ->
+                    request.bucket(file.bucket()).key(file.key()).range(range).ifMatch(same));
         }
 
         @Override
@@ -213,7 +203,7 @@ final class S3Files implements FileSystem {
 
         private void reconnect() {
             try {
-                body = client.getObject(request(position, etag));
+                body = fetch(etag);
             } catch (SdkException e) {
                 throw S3Connection.failure(file, e);
             }
@@ -231,7 +221,7 @@ final class S3Files implements FileSystem {
 
     @Override
     public Draft create(Location file) {
-        return new S3Upload(connection, connection.scratch(), file);
+        return new S3Upload(connection, file);
     }
 
     @Override
@@ -240,8 +230,19 @@ final class S3Files implements FileSystem {
     }
 
     private void copy(Entry from, Location to) {
-        if (!new S3Copy(connection).copy(from, to)) {
-            FileSystem.super.copy(from.location(), to);
+        Location source = from.location();
+        try {
+            if (from.size() <= connection.sizes().oneCall()) {
+                client.copyObject(request -> request.sourceBucket(source.bucket())
+                        .sourceKey(source.key())
+                        .destinationBucket(to.bucket())
+                        .destinationKey(to.key())
+                        .overrideConfiguration(S3Connection.timeFor(from.size())));
+            } else if (!new S3Parts(connection, to).copy(source)) {
+                FileSystem.super.copy(source, to);
+            }
+        } catch (SdkException e) {
+            throw S3Connection.failure(source, e);
         }
     }
 

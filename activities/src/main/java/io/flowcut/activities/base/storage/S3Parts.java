@@ -3,12 +3,15 @@ package io.flowcut.activities.base.storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CopyPartResult;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -16,20 +19,12 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * Makes an object out of parts, for one call takes 5 GiB at most. Nothing of it is visible before all parts are there, and
  * they are removed when one fails; what a killed process leaves is invisible, costs money, and goes with {@link #tidy}.
  */
-final class S3Parts {
+record S3Parts(S3Connection connection, Location file) {
     private static final Logger log = LoggerFactory.getLogger(S3Parts.class);
     /** S3 joins the parts of the largest objects in minutes. */
     private static final Duration JOIN = Duration.ofMinutes(15);
-
-    private final S3Connection connection;
-    private final S3Client client;
-    private final Location file;
-
-    S3Parts(S3Connection connection, Location file) {
-        this.connection = connection;
-        this.client = connection.client();
-        this.file = file;
-    }
+    /** Statuses of services that do not know a call. */
+    private static final Set<Integer> UNKNOWN_CALL = Set.of(400, 405, 501);
 
     /**
      * A part on its way.
@@ -37,13 +32,10 @@ final class S3Parts {
      * @param upload what S3 calls the object in the making
      * @param number 1 for the first
      * @param from first byte of the whole that it holds
-     * @param size its bytes
      */
     record Part(String upload, int number, long from, long size) {}
 
     /**
-     * Makes the object.
-     *
      * @param sender returns the ETag of the part
      * @throws SdkException when S3 cannot be reached or refuses
      */
@@ -54,19 +46,15 @@ final class S3Parts {
                 return;
             } catch (S3Exception e) {
                 // The answer to the last call was lost, and its repetition finds no parts; or somebody tidied up.
-                if (!isGone(e) || !connection.pause(failures)) {
+                if (!S3Connection.errorCode(e).equals("NoSuchUpload") || !connection.pause(failures)) {
                     throw e;
                 }
             }
         }
     }
 
-    private static boolean isGone(S3Exception e) {
-        return e.awsErrorDetails() != null
-                && "NoSuchUpload".equals(e.awsErrorDetails().errorCode());
-    }
-
     private void attempt(String mediaType, long size, Function<Part, String> sender) {
+        S3Client client = connection.client();
         String upload = client.createMultipartUpload(
                         request -> request.bucket(file.bucket()).key(file.key()).contentType(mediaType))
                 .uploadId();
@@ -74,12 +62,9 @@ final class S3Parts {
             List<CompletedPart> parts = new ArrayList<>();
             long step = connection.sizes().partOf(size);
             for (long from = 0; from < size; from += step) {
-                Part part = new Part(upload, parts.size() + 1, from, Math.min(step, size - from));
-                String etag = sender.apply(part);
-                parts.add(CompletedPart.builder()
-                        .partNumber(part.number())
-                        .eTag(etag)
-                        .build());
+                int number = parts.size() + 1;
+                String etag = sender.apply(new Part(upload, number, from, Math.min(step, size - from)));
+                parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
             }
             client.completeMultipartUpload(request -> request.bucket(file.bucket())
                     .key(file.key())
@@ -92,7 +77,47 @@ final class S3Parts {
         }
     }
 
+    /** Makes the object of the parts of another one; false where the service copies no parts. */
+    boolean copy(Location from) {
+        S3Client client = connection.client();
+        HeadObjectResponse source =
+                client.headObject(request -> request.bucket(from.bucket()).key(from.key()));
+        try {
+            make(source.contentType(), source.contentLength(), part -> copyPart(from, source.eTag(), part));
+            return true;
+        } catch (S3Exception e) {
+            if (!UNKNOWN_CALL.contains(e.statusCode())) {
+                throw e;
+            }
+            log.info("{} is read and sent again, for the service copies no parts: {}", from, e.statusCode());
+            return false;
+        }
+    }
+
+    private String copyPart(Location from, String same, Part part) {
+        S3Client client = connection.client();
+        CopyPartResult copied = client.uploadPartCopy(request -> request.sourceBucket(from.bucket())
+                        .sourceKey(from.key())
+                        .copySourceIfMatch(same)
+                        .copySourceRange("bytes=" + part.from() + "-" + (part.from() + part.size() - 1))
+                        .destinationBucket(file.bucket())
+                        .destinationKey(file.key())
+                        .uploadId(part.upload())
+                        .partNumber(part.number())
+                        .overrideConfiguration(S3Connection.timeFor(part.size())))
+                .copyPartResult();
+        if (copied == null || copied.eTag() == null) {
+            // A service that overlooks the source has taken the call for an empty part.
+            throw S3Exception.builder()
+                    .statusCode(501)
+                    .message("no part was copied")
+                    .build();
+        }
+        return copied.eTag();
+    }
+
     private void abort(String upload) {
+        S3Client client = connection.client();
         // The SDK makes no call in an interrupted thread, and this one saves money.
         boolean interrupted = Thread.interrupted();
         try {
@@ -100,10 +125,7 @@ final class S3Parts {
                     request -> request.bucket(file.bucket()).key(file.key()).uploadId(upload));
         } catch (SdkException e) {
             if (!S3Connection.isMissing(e)) {
-                log.warn(
-                        "parts of {} stay in S3, invisible: {}",
-                        file,
-                        S3Connection.failure(file, e).getMessage());
+                log.warn("parts of {} stay in S3, invisible: {}: {}", file, file, S3Connection.cause(e));
             }
         } finally {
             if (interrupted) {
@@ -114,23 +136,20 @@ final class S3Parts {
 
     /** Removes the parts of objects that were never finished, directly in a folder. */
     static void tidy(S3Connection connection, Location folder) {
+        S3Client client = connection.client();
         String prefix = S3Files.prefix(folder);
         try {
-            for (MultipartUpload left : connection
-                    .client()
-                    .listMultipartUploadsPaginator(
-                            request -> request.bucket(folder.bucket()).prefix(prefix))
-                    .uploads()) {
-                if (left.key().indexOf('/', prefix.length()) < 0) {
-                    new S3Parts(connection, folder.resolve(left.key().substring(prefix.length())))
-                            .abort(left.uploadId());
+            var pages = client.listMultipartUploadsPaginator(
+                    request -> request.bucket(folder.bucket()).prefix(prefix));
+            for (MultipartUpload left : pages.uploads()) {
+                String name = left.key().substring(prefix.length());
+                if (!name.contains("/")) {
+                    new S3Parts(connection, folder.resolve(name)).abort(left.uploadId());
                 }
             }
         } catch (SdkException e) {
             // Not every service lists them, and not everybody who writes may: the output does not depend on it.
-            log.debug(
-                    "unfinished objects are not looked for: {}",
-                    S3Connection.failure(folder, e).getMessage());
+            log.debug("unfinished objects are not looked for: {}: {}", folder, S3Connection.cause(e));
         }
     }
 }

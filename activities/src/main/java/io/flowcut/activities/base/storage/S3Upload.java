@@ -1,5 +1,10 @@
 package io.flowcut.activities.base.storage;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -10,7 +15,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.UUID;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -32,26 +36,18 @@ final class S3Upload implements FileSystem.Draft {
     private final FileChannel content;
     private final OutputStream out;
 
-    /** @param folder where the content is collected */
-    S3Upload(S3Connection connection, Path folder, Location file) {
+    S3Upload(S3Connection connection, Location file) {
         this.connection = connection;
         this.file = file;
-        this.folder = Location.of(folder);
-        try {
-            Files.createDirectories(folder);
-            content = FileChannel.open(
-                    folder.resolve("upload-" + UUID.randomUUID()),
-                    StandardOpenOption.CREATE_NEW,
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.DELETE_ON_CLOSE);
-        } catch (IOException e) {
-            throw DiskFiles.failure(this.folder, e);
-        }
+        Path scratch = connection.options().scratch();
+        folder = Location.of(scratch);
+        DiskFiles.at(folder, () -> Files.createDirectories(scratch));
+        Path draft = scratch.resolve("upload-" + UUID.randomUUID());
+        content = DiskFiles.get(folder, () -> FileChannel.open(draft, CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE));
         out = new BufferedOutputStream(Channels.newOutputStream(content), 1 << 16) {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
-                DiskFiles.at(S3Upload.this.folder, () -> super.write(bytes, offset, length));
+                DiskFiles.at(folder, () -> super.write(bytes, offset, length));
             }
 
             @Override
@@ -105,10 +101,8 @@ final class S3Upload implements FileSystem.Draft {
                 .contentMD5(md5(part.from(), part.size()))
                 .overrideConfiguration(S3Connection.timeFor(part.size()))
                 .build();
-        String etag = connection
-                .client()
-                .uploadPart(request, body(part.from(), part.size()))
-                .eTag();
+        RequestBody body = body(part.from(), part.size());
+        String etag = connection.client().uploadPart(request, body).eTag();
         connection.listener().count(Quantity.BYTES_UPLOADED, part.size());
         return etag;
     }
@@ -120,11 +114,7 @@ final class S3Upload implements FileSystem.Draft {
 
     /** S3 refuses what arrives with another digest; MD5 is the one that all services know. */
     private String md5(long from, long size) {
-        try (InputStream in = new Section(from, size)) {
-            return Md5Utils.md5AsBase64(in);
-        } catch (IOException e) {
-            throw DiskFiles.failure(folder, e);
-        }
+        return DiskFiles.consume(folder, new Section(from, size), Md5Utils::md5AsBase64);
     }
 
     /** Reads a section of the content, which stays open. */

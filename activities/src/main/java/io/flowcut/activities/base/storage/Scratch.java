@@ -12,8 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,11 +54,7 @@ public final class Scratch implements RecordStore {
     /** Bytes in the folder as far as this process knows; making room finds what others added. */
     private final AtomicLong bytes = new AtomicLong();
 
-    /**
-     * Opens the folder, and makes it where it is missing.
-     *
-     * @param limit bytes that the files may take
-     */
+    /** Opens the folder, and makes it where it is missing. Its files may take {@code limit} bytes. */
     public Scratch(Path folder, long limit, StorageListener listener) {
         this.folder = folder.toAbsolutePath().normalize();
         this.limit = limit;
@@ -140,42 +134,23 @@ public final class Scratch implements RecordStore {
     }
 
     /**
-     * A copy that can be opened by its path, until it is dropped.
-     *
-     * @param sha256 digest of its content
-     */
-    public record Copy(Path path, String sha256) {}
-
-    /**
-     * Copies a file here, as it is now.
+     * Copies a file here, as it is now. The copy is named by its SHA-256, and can be opened by its path until it is dropped.
      *
      * @param progress told of the bytes so far, often; what it throws ends the copying
      * @return empty when there is no such file
      */
-    public Optional<Copy> fetch(FileSystem files, Location file, LongConsumer progress) {
+    public Optional<Path> fetch(FileSystem files, Location file, LongConsumer progress) {
+        return files.open(file).map(opened -> DiskFiles.consume(file, opened, in -> keep(in, progress)));
+    }
+
+    private Path keep(InputStream in, LongConsumer progress) {
         String draft = "fetched-" + UUID.randomUUID();
-        MessageDigest digest = Sha256.begin();
-        try (InputStream in = files.open(file).orElse(null)) {
-            if (in == null) {
-                return Optional.empty();
-            }
-            write(draft, out -> {
-                byte[] buffer = new byte[1 << 16];
-                DigestOutputStream hashed = new DigestOutputStream(out, digest);
-                long total = 0;
-                for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                    hashed.write(buffer, 0, n);
-                    total += n;
-                    progress.accept(total);
-                }
-            });
-        } catch (IOException e) {
-            throw DiskFiles.failure(file, e);
-        }
-        String sha256 = Sha256.finish(digest);
+        Sha256 digest = new Sha256();
+        write(draft, out -> digest.copy(in, out, progress));
+        String sha256 = digest.hex();
         disk.move(Location.of(file(draft)), Location.of(file(sha256)));
         verified.add(sha256);
-        return Optional.of(new Copy(file(sha256), sha256));
+        return file(sha256);
     }
 
     /**
@@ -195,9 +170,7 @@ public final class Scratch implements RecordStore {
             LOG.debug("{}: is fetched again: {}", copy, e.toString());
         }
         listener.count(Quantity.CACHE_MISSES, 1);
-        return fetch(files, file, bytes -> {})
-                .filter(fetched -> fetched.sha256().equals(sha256))
-                .map(Copy::path);
+        return fetch(files, file, bytes -> {}).filter(copy::equals);
     }
 
     private FileChannel openLock() throws IOException {
@@ -229,10 +202,8 @@ public final class Scratch implements RecordStore {
         long total = all.stream().mapToLong(FileSystem.Entry::size).sum();
         if (total > limit) {
             all.sort(Comparator.comparing(FileSystem.Entry::modified));
-            for (FileSystem.Entry old : all) {
-                if (total <= limit * ROOM) {
-                    break;
-                }
+            for (int i = 0; i < all.size() && total > limit * ROOM; i++) {
+                FileSystem.Entry old = all.get(i);
                 String key = old.location().name();
                 if (!key.equals(newest)) {
                     disk.delete(old.location());

@@ -3,6 +3,7 @@ package io.flowcut.activities.base.storage;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,16 +48,16 @@ public final class Sha256 {
     }
 
     public static String of(Path file) throws IOException {
-        return new Sha256().file(file, bytes -> {}).hex();
+        try (InputStream in = Files.newInputStream(file)) {
+            return new Sha256().stream(in).hex();
+        }
     }
 
     /** Of a file anywhere, with progress in bytes. */
     public static String of(FileSystem files, Location file, LongConsumer progress) {
-        try (InputStream in = files.open(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"))) {
-            return new Sha256().stream(in, progress).hex();
-        } catch (IOException e) {
-            throw DiskFiles.failure(file, e);
-        }
+        InputStream opened = files.open(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
+        return DiskFiles.consume(
+                file, opened, in -> new Sha256().stream(in, progress).hex());
     }
 
     public Sha256 bytes(byte[] content) {
@@ -72,11 +73,9 @@ public final class Sha256 {
         return this;
     }
 
-    /** Adds the content of a file; {@code progress} is told of the bytes so far from time to time. */
-    public Sha256 file(Path file, LongConsumer progress) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return stream(in, progress);
-        }
+    /** Adds what tells that a file is unchanged, without reading it. */
+    public Sha256 state(FileSystem.Entry file) {
+        return text(file.location().uri()).text(file.size() + " " + file.modified() + " " + file.stamp());
     }
 
     /** Adds what is left of a stream. */
@@ -84,12 +83,18 @@ public final class Sha256 {
         return stream(in, bytes -> {});
     }
 
-    /** The same, with progress as for a file. */
+    /** The same; {@code progress} is told of the bytes so far from time to time. */
     public Sha256 stream(InputStream in, LongConsumer progress) throws IOException {
+        return copy(in, OutputStream.nullOutputStream(), progress);
+    }
+
+    /** The same, and writes it to another stream. */
+    Sha256 copy(InputStream in, OutputStream out, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER];
         long total = 0;
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
             digest.update(buffer, 0, read);
+            out.write(buffer, 0, read);
             total += read;
             progress.accept(total);
         }

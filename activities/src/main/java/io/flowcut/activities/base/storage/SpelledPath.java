@@ -15,11 +15,7 @@ import java.text.Normalizer;
 public final class SpelledPath {
     private SpelledPath() {}
 
-    /**
-     * The path under the names that the disk has.
-     *
-     * @return the same path where it exists, or nothing on the disk is spelled otherwise
-     */
+    /** The path under the names that the disk has: itself where it exists, or where nothing there is spelled otherwise. */
     public static Path onDisk(Path path) {
         Path name = path.getFileName();
         if (name == null

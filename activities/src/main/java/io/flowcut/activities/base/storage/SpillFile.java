@@ -1,8 +1,9 @@
 package io.flowcut.activities.base.storage;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +30,7 @@ public final class SpillFile implements AutoCloseable {
             file = file == null ? create() : file;
             long offset = end;
             file.seek(offset);
-            file.write(ByteBuffer.allocate(Integer.BYTES + record.length)
-                    .putInt(record.length)
-                    .put(record)
-                    .array());
+            file.write(Bytes.concat(Ints.toByteArray(record.length), record));
             end += Integer.BYTES + record.length;
             return offset;
         } catch (IOException e) {
@@ -57,7 +55,7 @@ public final class SpillFile implements AutoCloseable {
             byte[] length = new byte[Integer.BYTES];
             file.seek(offset);
             file.readFully(length);
-            byte[] record = new byte[ByteBuffer.wrap(length).getInt()];
+            byte[] record = new byte[Ints.fromByteArray(length)];
             file.readFully(record);
             return record;
         } catch (IOException e) {

@@ -6,9 +6,10 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Names the output of a step before it is computed: SHA-256 over the step, its version, the digests of what it reads
@@ -21,11 +22,7 @@ public record StepKey(String step, int version, List<String> inputs, List<Map<St
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
 
-    /**
-     * A key without inputs.
-     *
-     * @param version to be raised when the step's output changes for the same input
-     */
+    /** @param version to be raised when the step's output changes for the same input */
     public static StepKey of(String step, int version) {
         return new StepKey(step, version, List.of(), List.of());
     }
@@ -52,9 +49,8 @@ public record StepKey(String step, int version, List<String> inputs, List<Map<St
     }
 
     private static <T> List<T> plus(List<T> list, T item) {
-        List<T> longer = new ArrayList<>(list);
-        longer.add(item);
-        return List.copyOf(longer);
+        return Stream.concat(list.stream(), Stream.of(Objects.requireNonNull(item)))
+                .toList();
     }
 
     /** 64 hexadecimal digits. */

@@ -22,11 +22,7 @@ public class Storage implements AutoCloseable {
         this(options, StorageListener.NONE);
     }
 
-    /**
-     * Opens the artifact store.
-     *
-     * @throws FlowCutException of type Config when its URI is of no known kind, of type Storage when it cannot be used
-     */
+    /** @throws FlowCutException of type Config when the store's URI is of no known kind, of type Storage when it cannot be used */
     public Storage(StorageOptions options, StorageListener listener) {
         this(options, listener, UnaryOperator.identity());
     }
@@ -41,10 +37,8 @@ public class Storage implements AutoCloseable {
         try {
             root = Location.of(options.uri());
         } catch (FlowCutException e) {
-            throw FlowCutException.config(
-                    "storage.uri: " + Redaction.of(options.uri())
-                            + " is not allowed; allowed: a folder, a file: URI, or s3://bucket/prefix",
-                    e);
+            String allowed = " is not allowed; allowed: a folder, a file: URI, or s3://bucket/prefix";
+            throw FlowCutException.config("storage.uri: " + Redaction.of(options.uri()) + allowed, e);
         }
         try {
             connections.check(root);
@@ -65,11 +59,7 @@ public class Storage implements AutoCloseable {
         return files;
     }
 
-    /**
-     * Makes an output folder where it is missing, and finds out quickly whether its bucket can be reached.
-     *
-     * @throws FlowCutException of type Storage that says why not
-     */
+    /** See {@link AnyFiles#check}. */
     public void check(Location folder) {
         connections.check(folder);
     }

@@ -26,10 +26,8 @@ public final class StoredJson {
 
     public static ArtifactRef write(ArtifactStore store, Object value) {
         try (ArtifactSink sink = store.create("application/json")) {
-            writeTo(sink.stream(), value);
+            DiskFiles.at(store.folder("tmp"), () -> writeTo(sink.stream(), value));
             return sink.commit();
-        } catch (IOException e) {
-            throw DiskFiles.failure(store.folder("tmp"), e);
         }
     }
 
@@ -63,11 +61,7 @@ public final class StoredJson {
         }
     }
 
-    /**
-     * Reads back what was stored.
-     *
-     * @throws FlowCutException of type Storage when it is anything else, and of type LostArtifact when it is gone or damaged
-     */
+    /** @throws FlowCutException of type Storage when it is of another form, and of type LostArtifact when it is gone or damaged */
     public static <T> T read(ArtifactStore store, ArtifactRef stored, Class<T> type) {
         ObjectReader reader = Json.COMPACT
                 .readerFor(type)

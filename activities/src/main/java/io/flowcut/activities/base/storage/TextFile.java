@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Text and tables as editors and spreadsheets save them. */
@@ -25,6 +27,7 @@ public final class TextFile {
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?(?=\\R)");
 
     private static final int LINES_SAMPLED = 50;
+    private static final Logger LOG = LoggerFactory.getLogger(TextFile.class);
 
     private TextFile() {}
 
@@ -60,23 +63,13 @@ public final class TextFile {
                 : StandardCharsets.UTF_8;
     }
 
-    /**
-     * The text without its byte order mark. What is not Unicode is read as Excel writes it in western countries, with a warning.
-     *
-     * @param file names it in messages
-     */
+    /** The text without its byte order mark. What is not Unicode is read as Excel writes it in western countries, with a warning. */
     public static String text(String file, byte[] content) {
         try {
-            return charset(content)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(content))
-                    .toString()
-                    .replace("\ufeff", "");
+            CharsetDecoder decoder = charset(content).newDecoder();
+            return decoder.decode(ByteBuffer.wrap(content)).toString().replace("\ufeff", "");
         } catch (CharacterCodingException e) {
-            LoggerFactory.getLogger(TextFile.class)
-                    .warn(
-                            "{}: not UTF-8, so it is read as Windows-1252; save it as UTF-8 if names come out wrong",
-                            file);
+            LOG.warn("{}: not UTF-8, so it is read as Windows-1252; save it as UTF-8 if names come out wrong", file);
             return new String(content, Charset.forName("windows-1252"));
         }
     }

@@ -17,7 +17,6 @@ public final class TrackedFiles implements ArtifactUploader {
 
     private final StorageOptions options;
 
-    /** @param environment variables to take the endpoint from */
     public TrackedFiles(Map<String, String> environment) {
         String endpoint = environment.getOrDefault("MLFLOW_S3_ENDPOINT_URL", "");
         options = new StorageOptions("", endpoint, "", !endpoint.isEmpty(), "", RETRIES, Path.of(""), 0, Set.of());
@@ -41,11 +40,10 @@ public final class TrackedFiles implements ArtifactUploader {
     public void download(String uri, Path folder) {
         withFiles(files -> {
             Location source = Location.of(uri);
-            files.walk(
-                    source,
-                    entry -> Location.of(folder)
-                            .below(entry.location().in(source))
-                            .ifPresent(target -> files.copy(entry.location(), target)));
+            files.walk(source, entry -> {
+                Location file = entry.location();
+                Location.of(folder).below(file.in(source)).ifPresent(target -> files.copy(file, target));
+            });
         });
     }
 

@@ -1,8 +1,7 @@
 package io.flowcut.activities.video.decode;
 
-import java.util.ArrayList;
+import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -11,8 +10,10 @@ import org.bytedeco.ffmpeg.global.avcodec;
 /**
  * The codecs whose decoders may see a file. Most of FFmpeg's decoders are for sound, for the videos of old games and for rare image formats.
  * FlowCut needs none of them, and a crafted file could attack any.
+ *
+ * @param extra the setting {@code storage.extraCodecs}
  */
-public final class Codecs {
+public record Codecs(Set<String> extra) {
     /** By the names that ffprobe prints as codec_name. */
     static final List<String> USUAL = List.of(String.join(
                     " ",
@@ -35,31 +36,26 @@ public final class Codecs {
                     "svq1 svq3 rpza smc 8bps flv1 vp3 vp5 vp6 vp6a vp6f vp7 rv10 rv20 rv30 rv40 rv60 nuv")
             .split(" "));
 
-    private final List<String> allowed = new ArrayList<>(USUAL);
-
-    /** @param extra the setting {@code storage.extraCodecs} */
-    public Codecs(Set<String> extra) {
-        allowed.addAll(extra);
-    }
-
     /** The value of FFmpeg's option {@code codec_whitelist}, which takes the names of decoders. */
     String decoders() {
-        return allowed.stream()
+        return Stream.concat(USUAL.stream(), extra.stream())
                 .flatMap(name -> Stream.ofNullable(avcodec.avcodec_descriptor_get_by_name(name)))
                 .flatMap(codec -> Stream.ofNullable(avcodec.avcodec_find_decoder(codec.id())))
                 .map(decoder -> decoder.name().getString())
                 .collect(Collectors.joining(","));
     }
 
-    /** Why a video of the codec with this id is not decoded; empty if it is. */
-    Optional<String> refusal(int codec) {
+    /** Refuses a video of the codec with this id, unless it can and may be decoded. */
+    void check(String file, int codec) {
         String name = avcodec.avcodec_get_name(codec).getString();
         if (avcodec.avcodec_find_decoder(codec) == null) {
-            return Optional.of("no decoder for this kind of video (" + name + ")");
+            throw FlowCutException.badInput(file, "no decoder for this kind of video (" + name + ")");
         }
-        return allowed.contains(name)
-                ? Optional.empty()
-                : Optional.of("the codec " + name + " is not on the list of allowed codecs; if you trust the file, set"
-                        + " storage.extraCodecs=" + name + " for every process that reads it");
+        if (!USUAL.contains(name) && !extra.contains(name)) {
+            String remedy =
+                    "if you trust the file, set storage.extraCodecs=" + name + " for every process that reads it";
+            throw FlowCutException.badInput(
+                    file, "the codec " + name + " is not on the list of allowed codecs; " + remedy);
+        }
     }
 }

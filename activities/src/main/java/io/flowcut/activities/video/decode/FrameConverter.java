@@ -4,111 +4,105 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Optional;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.bytedeco.ffmpeg.global.swscale;
 import org.bytedeco.ffmpeg.swscale.SwsContext;
-import org.bytedeco.ffmpeg.swscale.SwsFilter;
 import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.IntPointer;
-import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.javacpp.PointerPointer;
-import org.bytedeco.javacpp.PointerScope;
+import org.jspecify.annotations.Nullable;
 
-/** Converts decoded frames of any pixel format to 8-bit red, green, blue. Working memory is kept. */
-@SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
+/** Scales decoded frames of any pixel format, and converts them to 8 bits a colour. Working memory is kept. */
 public final class FrameConverter implements AutoCloseable {
     /** Exact rounding, and colour differences interpolated at full width, which odd widths need. */
     private static final int FLAGS = swscale.SWS_ACCURATE_RND | swscale.SWS_FULL_CHR_H_INT | swscale.SWS_FULL_CHR_H_INP;
     /** Vector code writes whole registers at the end of a row. */
     private static final int ALIGNMENT = 64;
 
-    private SwsContext context = new SwsContext((Pointer) null);
+    private static final String UNKNOWN_FORMAT = "the frame's pixel format cannot be converted";
+
+    private @Nullable SwsContext context;
+    /** The planes of the result, one after the other, each with a spare row. */
     private BytePointer rows = new BytePointer();
+
     private int stride;
 
     /**
-     * Converts a frame.
+     * A frame in red, green and blue.
      *
-     * @param size what it is scaled to
      * @param toneMapped whether an HDR frame is converted to SDR
      * @throws IllegalStateException when FFmpeg cannot convert this pixel format
      */
     RgbImage convert(AVFrame frame, FrameSize size, boolean toneMapped) {
-        Optional<ToneMap> hdr = ToneMap.of(frame).filter(any -> toneMapped);
+        ToneMap hdr = ToneMap.of(frame).filter(any -> toneMapped).orElse(null);
+        int rowBytes = 3 * size.width();
+        // FFmpeg 8.0 gets the colours wrong when it converts to 16 bits bilinearly.
+        SwsContext scaler = hdr == null
+                ? prepare(frame, size, avutil.AV_PIX_FMT_RGB24, FLAGS | swscale.SWS_BILINEAR)
+                : prepare(frame, size, avutil.AV_PIX_FMT_RGB48, FLAGS | swscale.SWS_BICUBIC);
+        setColourSpace(scaler, frame);
+        if (scale(scaler, frame, hdr == null ? rowBytes : 2 * rowBytes, size.height(), 1) != size.height()) {
+            throw new IllegalStateException(UNKNOWN_FORMAT);
+        }
+        byte[] pixels = new byte[rowBytes * size.height()];
+        boolean wide = frame.color_primaries() != avutil.AVCOL_PRI_BT709;
+        ByteBuffer deep = ByteBuffer.allocate(2 * rowBytes).order(ByteOrder.nativeOrder());
+        for (int y = 0; y < size.height(); y++) {
+            if (hdr == null) {
+                row(y).get(pixels, rowBytes * y, rowBytes);
+            } else {
+                row(y).get(deep.array());
+                hdr.process(deep.asShortBuffer(), wide, pixels, rowBytes * y);
+            }
+        }
+        return new RgbImage(size.width(), size.height(), pixels);
+    }
+
+    /** The luma of a frame at a size with even sides, and below it both planes of chroma at half that size, side by side. */
+    public byte[] yuv420(AVFrame frame, FrameSize size) {
         int width = size.width();
         int height = size.height();
-        try (PointerScope scope = new PointerScope()) {
-            reserve(hdr.isPresent() ? 2 * width : width, height);
-            prepare(frame, size, hdr.isPresent() ? avutil.AV_PIX_FMT_RGB48 : avutil.AV_PIX_FMT_RGB24);
-            PointerPointer<BytePointer> planes = new PointerPointer<>(rows, null, null, null);
-            IntPointer strides = new IntPointer(stride, 0, 0, 0);
-            int converted = swscale.sws_scale(
-                    context, new PointerPointer<>(frame), frame.linesize(), 0, frame.height(), planes, strides);
-            if (converted != height) {
-                throw new IllegalStateException("the frame's pixel format cannot be converted");
-            }
+        scale(prepare(frame, size, avutil.AV_PIX_FMT_YUV420P, swscale.SWS_AREA), frame, width, height, 3);
+        byte[] levels = new byte[width * height * 3 / 2];
+        for (int y = 0; y < height; y++) {
+            row(y).get(levels, width * y, width);
         }
-        byte[] pixels = new byte[3 * width * height];
-        boolean wide = frame.color_primaries() != avutil.AVCOL_PRI_BT709;
-        byte[] deep = new byte[6 * width];
-        for (int row = 0; row < height; row++) {
-            rows.position((long) row * stride);
-            if (hdr.isPresent()) {
-                rows.get(deep);
-                hdr.get()
-                        .process(
-                                ByteBuffer.wrap(deep)
-                                        .order(ByteOrder.nativeOrder())
-                                        .asShortBuffer(),
-                                wide,
-                                pixels,
-                                3 * width * row);
-            } else {
-                rows.get(pixels, 3 * width * row, 3 * width);
-            }
+        for (int y = 0; y < height / 2; y++) {
+            row(height + 1 + y).get(levels, width * (height + y), width / 2);
+            row(2 * (height + 1) + y).get(levels, width * (height + y) + width / 2, width / 2);
         }
-        rows.position(0);
-        return new RgbImage(width, height, pixels);
+        return levels;
     }
 
-    private void reserve(int width, int height) {
-        stride = (3 * width + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-        long size = (long) stride * height + ALIGNMENT;
-        if (rows.capacity() < size) {
-            rows.close();
-            rows = new BytePointer(size).retainReference();
-        }
-    }
-
-    private void prepare(AVFrame frame, FrameSize size, int target) {
-        SwsContext prepared = swscale.sws_getCachedContext(
+    private SwsContext prepare(AVFrame frame, FrameSize size, int format, int flags) {
+        context = swscale.sws_getCachedContext(
                 context,
                 frame.width(),
                 frame.height(),
                 frame.format(),
                 size.width(),
                 size.height(),
-                target,
-                // FFmpeg 8.0 gets the colours wrong when it converts to 16 bits bilinearly.
-                FLAGS | (target == avutil.AV_PIX_FMT_RGB24 ? swscale.SWS_BILINEAR : swscale.SWS_BICUBIC),
-                (SwsFilter) null,
-                (SwsFilter) null,
+                format,
+                flags,
+                null,
+                null,
                 (DoublePointer) null);
-        if (prepared == null || prepared.isNull()) {
-            context = new SwsContext((Pointer) null);
-            throw new IllegalStateException("the frame's pixel format cannot be converted");
+        if (context == null || context.isNull()) {
+            throw new IllegalStateException(UNKNOWN_FORMAT);
         }
-        context = prepared;
+        return context;
+    }
+
+    private static void setColourSpace(SwsContext scaler, AVFrame frame) {
         AVPixFmtDescriptor format = avutil.av_pix_fmt_desc_get(frame.format());
         if ((format.flags() & (avutil.AV_PIX_FMT_FLAG_RGB | avutil.AV_PIX_FMT_FLAG_PAL)) == 0) {
             IntPointer coefficients = swscale.sws_getCoefficients(frame.colorspace());
             IntPointer plain = swscale.sws_getCoefficients(swscale.SWS_CS_DEFAULT);
             int full = isFullRange(frame, format) ? 1 : 0;
-            swscale.sws_setColorspaceDetails(context, coefficients, full, plain, 1, 0, 1 << 16, 1 << 16);
+            swscale.sws_setColorspaceDetails(scaler, coefficients, full, plain, 1, 0, 1 << 16, 1 << 16);
         }
     }
 
@@ -121,12 +115,33 @@ public final class FrameConverter implements AutoCloseable {
         return range == avutil.AVCOL_RANGE_JPEG;
     }
 
+    /** Returns the height of what FFmpeg wrote to {@link #rows}. */
+    private int scale(SwsContext scaler, AVFrame frame, int rowBytes, int height, int planes) {
+        stride = (rowBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+        long size = (long) stride * (height + 1) * planes;
+        if (rows.capacity() < size) {
+            rows.close();
+            rows = new BytePointer(size).retainReference();
+        }
+        try (PointerPointer<BytePointer> targets = new PointerPointer<>(4L).zero();
+                IntPointer strides = new IntPointer(4L).zero()) {
+            for (int plane = 0; plane < planes; plane++) {
+                targets.put(plane, row(0).getPointer((long) plane * (height + 1) * stride));
+                strides.put(plane, stride);
+            }
+            PointerPointer<?> sources = new PointerPointer<>(frame);
+            return swscale.sws_scale(scaler, sources, frame.linesize(), 0, frame.height(), targets, strides);
+        }
+    }
+
+    private BytePointer row(int index) {
+        return rows.position((long) index * stride);
+    }
+
     @Override
     public void close() {
         rows.close();
-        if (!context.isNull()) {
-            swscale.sws_freeContext(context);
-            context = new SwsContext((Pointer) null);
-        }
+        swscale.sws_freeContext(context);
+        context = null;
     }
 }

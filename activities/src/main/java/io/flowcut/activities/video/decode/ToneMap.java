@@ -19,12 +19,11 @@ public enum ToneMap {
     }),
 
     /** Hybrid log-gamma, on a display of 1000 cd/m². */
-    HLG(signal -> 1000
-            * Math.pow(
-                    signal <= 0.5
-                            ? signal * signal / 3
-                            : (Math.exp((signal - 0.55991073) / 0.17883277) + 0.28466892) / 12,
-                    1.2));
+    HLG(signal -> {
+        double scene =
+                signal <= 0.5 ? signal * signal / 3 : (Math.exp((signal - 0.55991073) / 0.17883277) + 0.28466892) / 12;
+        return 1000 * Math.pow(scene, 1.2);
+    });
 
     private static final double WHITE = 203;
 

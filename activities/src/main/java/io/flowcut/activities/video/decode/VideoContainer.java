@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.bytedeco.ffmpeg.avcodec.AVCodec;
 import org.bytedeco.ffmpeg.avcodec.AVCodecParameters;
 import org.bytedeco.ffmpeg.avcodec.AVPacket;
@@ -23,13 +24,11 @@ import org.bytedeco.ffmpeg.global.avcodec;
 import org.bytedeco.ffmpeg.global.avformat;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.bytedeco.javacpp.IntPointer;
-import org.bytedeco.javacpp.PointerScope;
 
 /**
  * The packets of the first video stream of a file. Of a raw stream, which has no time stamps, packets are stamped with their
  * number in the file. Not thread-safe; native memory is held until {@link #close()}.
  */
-@SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
 public final class VideoContainer implements AutoCloseable {
     /** FFmpeg's names of what holds a video. Formats that name other files or addresses are not among them. */
     private static final String KNOWN =
@@ -42,33 +41,27 @@ public final class VideoContainer implements AutoCloseable {
                     + "h264,hevc,vvc,av1,obu,evc,m4v,mpegvideo,h261,h263,mjpeg,mjpeg_2000,vc1,vc1test,dirac,dnxhd,"
                     + "cavsvideo,avs2,avs3,apv";
 
-    private final String file;
     private final AVFormatContext container;
     private int stream;
     private boolean raw;
     private long packets;
 
     /**
-     * Opens a file.
-     *
-     * @param name what messages call it
+     * @param file what messages call it
      * @param codecs those that FFmpeg may decode to learn about the streams
      * @throws FlowCutException of type BadInput when the file is missing, no video, or of a kind that is not known;
      *     of type NativeLibrary when FFmpeg does not load on this machine
      */
-    public VideoContainer(Path path, String name, Codecs codecs) {
-        file = name;
+    public VideoContainer(Path path, String file, Codecs codecs) {
         NativeLibraries.loadVideo();
         container = new AVFormatContext(null);
         avutil.av_log_set_level(avutil.AV_LOG_QUIET);
-        checkFile(path);
-        if (!open(path, codecs)) {
+        checkFile(path, file);
+        boolean opened = open(path, codecs);
+        if (!opened || stream < 0) {
             close();
-            throw FlowCutException.badInput(file, "not a video file, or one that ends early");
-        }
-        if (stream < 0) {
-            close();
-            throw FlowCutException.badInput(file, "no video in this file");
+            throw FlowCutException.badInput(
+                    file, opened ? "no video in this file" : "not a video file, or one that ends early");
         }
     }
 
@@ -79,15 +72,16 @@ public final class VideoContainer implements AutoCloseable {
 
     /** Whether a file on this machine holds a video, and not sound alone. */
     public static boolean holdsVideo(Path path) {
-        try (VideoContainer opened = new VideoContainer(path, path.toString(), new Codecs(Set.of()))) {
-            return opened.stream >= 0;
+        try {
+            new VideoContainer(path, path.toString(), new Codecs(Set.of())).close();
+            return true;
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             return false;
         }
     }
 
-    private void checkFile(Path path) {
+    private static void checkFile(Path path, String file) {
         if (Files.isDirectory(path)) {
             throw FlowCutException.badInput(file, "a folder, not a video file");
         }
@@ -100,30 +94,25 @@ public final class VideoContainer implements AutoCloseable {
     }
 
     private boolean open(Path path, Codecs codecs) {
-        try (PointerScope scope = new PointerScope()) {
-            AVDictionary options = new AVDictionary(null);
-            avutil.av_dict_set(options, "protocol_whitelist", "file", 0);
-            avutil.av_dict_set(options, "format_whitelist", KNOWN, 0);
-            // The search for stream information decodes every stream, also sound and covers. Nested demuxers inherit
-            // the lists.
-            avutil.av_dict_set(options, "codec_whitelist", codecs.decoders(), 0);
-            int result = avformat.avformat_open_input(
-                    container, path.toAbsolutePath().toString(), null, options);
-            avutil.av_dict_free(options);
-            if (result < 0 || avformat.avformat_find_stream_info(container, (AVDictionary) null) < 0) {
-                return false;
-            }
-            stream = avformat.av_find_best_stream(container, avutil.AVMEDIA_TYPE_VIDEO, -1, -1, (AVCodec) null, 0);
-            if (stream >= 0 && isCover(container.streams(stream))) {
-                stream = -1;
-            }
-            raw = (container.iformat().flags() & avformat.AVFMT_NOTIMESTAMPS) != 0;
-            return true;
+        AVDictionary options = new AVDictionary(null);
+        avutil.av_dict_set(options, "protocol_whitelist", "file", 0);
+        avutil.av_dict_set(options, "format_whitelist", KNOWN, 0);
+        // The search for stream information decodes every stream, also sound and covers. Nested demuxers inherit
+        // the lists.
+        avutil.av_dict_set(options, "codec_whitelist", codecs.decoders(), 0);
+        int result =
+                avformat.avformat_open_input(container, path.toAbsolutePath().toString(), null, options);
+        avutil.av_dict_free(options);
+        if (result < 0 || avformat.avformat_find_stream_info(container, (AVDictionary) null) < 0) {
+            return false;
         }
-    }
-
-    private static boolean isCover(AVStream stream) {
-        return (stream.disposition() & avformat.AV_DISPOSITION_ATTACHED_PIC) != 0;
+        stream = avformat.av_find_best_stream(container, avutil.AVMEDIA_TYPE_VIDEO, -1, -1, (AVCodec) null, 0);
+        if (stream >= 0 && (container.streams(stream).disposition() & avformat.AV_DISPOSITION_ATTACHED_PIC) != 0) {
+            // It is the cover of a sound file.
+            stream = -1;
+        }
+        raw = (container.iformat().flags() & avformat.AVFMT_NOTIMESTAMPS) != 0;
+        return true;
     }
 
     /** What the decoder has to know; valid as long as this is open. */
@@ -132,7 +121,7 @@ public final class VideoContainer implements AutoCloseable {
     }
 
     /** Whether the packets have no time stamps but their numbers. */
-    boolean isRaw() {
+    public boolean isRaw() {
         return raw;
     }
 
@@ -174,35 +163,28 @@ public final class VideoContainer implements AutoCloseable {
     }
 
     /** Numerator and denominator of the unit of time stamps in seconds. */
-    int[] timeBase() {
-        try (PointerScope scope = new PointerScope()) {
-            AVStream video = container.streams(stream);
-            if (raw) {
-                AVRational rate = video.avg_frame_rate().num() > 0 ? video.avg_frame_rate() : video.r_frame_rate();
-                return rate.num() > 0 && rate.den() > 0 ? new int[] {rate.den(), rate.num()} : new int[] {1, 25};
-            }
-            return new int[] {video.time_base().num(), video.time_base().den()};
+    public int[] timeBase() {
+        AVStream video = container.streams(stream);
+        if (raw) {
+            AVRational rate = video.avg_frame_rate().num() > 0 ? video.avg_frame_rate() : video.r_frame_rate();
+            return rate.num() > 0 && rate.den() > 0 ? new int[] {rate.den(), rate.num()} : new int[] {1, 25};
         }
+        return new int[] {video.time_base().num(), video.time_base().den()};
     }
 
     /** Number of frames that the file says it shows; 0 when it does not say. */
-    long declaredFrames() {
-        try (PointerScope scope = new PointerScope()) {
-            AVStream video = container.streams(stream);
-            long declared = video.nb_frames();
-            if (!container.iformat().name().getString().startsWith("mov")) {
-                return declared;
-            }
-            // What an edit list cuts off is in the file, and no player shows it.
-            int entries = avformat.avformat_index_get_entries_count(video);
-            long shown = 0;
-            for (int i = 0; i < entries; i++) {
-                if ((avformat.avformat_index_get_entry(video, i).flags() & AVIndexEntry.AVINDEX_DISCARD_FRAME) == 0) {
-                    shown++;
-                }
-            }
-            return entries == 0 ? declared : Math.min(declared, shown);
+    public long declaredFrames() {
+        AVStream video = container.streams(stream);
+        int entries = avformat.avformat_index_get_entries_count(video);
+        if (entries == 0 || !container.iformat().name().getString().startsWith("mov")) {
+            return video.nb_frames();
         }
+        // What an edit list cuts off is in the file, and no player shows it.
+        long shown = IntStream.range(0, entries)
+                .map(i -> avformat.avformat_index_get_entry(video, i).flags())
+                .filter(flags -> (flags & AVIndexEntry.AVINDEX_DISCARD_FRAME) == 0)
+                .count();
+        return Math.min(video.nb_frames(), shown);
     }
 
     /** Width over height of a pixel of a decoded frame; 1 where the file does not say. */
@@ -214,16 +196,14 @@ public final class VideoContainer implements AutoCloseable {
 
     /** How players lay the frames. */
     Orientation orientation() {
-        try (PointerScope scope = new PointerScope()) {
-            AVCodecParameters parameters = parameters();
-            AVPacketSideData matrix = avcodec.av_packet_side_data_get(
-                    parameters.coded_side_data(), parameters.nb_coded_side_data(), avcodec.AV_PKT_DATA_DISPLAYMATRIX);
-            if (matrix == null || matrix.isNull() || matrix.size() < 9 * Integer.BYTES) {
-                return Orientation.AS_STORED;
-            }
-            IntPointer numbers = new IntPointer(matrix.data());
-            return Orientation.ofMatrix(numbers.get(0), numbers.get(1), numbers.get(3), numbers.get(4));
+        AVCodecParameters parameters = parameters();
+        AVPacketSideData matrix = avcodec.av_packet_side_data_get(
+                parameters.coded_side_data(), parameters.nb_coded_side_data(), avcodec.AV_PKT_DATA_DISPLAYMATRIX);
+        if (matrix == null || matrix.isNull() || matrix.size() < 9 * Integer.BYTES) {
+            return Orientation.AS_STORED;
         }
+        IntPointer numbers = new IntPointer(matrix.data());
+        return Orientation.ofMatrix(numbers.get(0), numbers.get(1), numbers.get(3), numbers.get(4));
     }
 
     @Override

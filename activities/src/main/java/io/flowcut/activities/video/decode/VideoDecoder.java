@@ -12,19 +12,16 @@ import org.bytedeco.ffmpeg.avutil.AVDictionary;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.global.avcodec;
 import org.bytedeco.ffmpeg.global.avutil;
-import org.bytedeco.javacpp.PointerScope;
 
 /**
  * Decodes the video of a file frame by frame by FFmpeg. FFmpeg is used directly, not by JavaCV's grabber,
  * which hides decoding errors and trusts that images keep their size. Damaged packets are counted and passed over. Not
  * thread-safe; native memory is held until {@link #close()}.
  */
-@SuppressWarnings("try") // a PointerScope is opened for what it frees, not to be referred to
 public final class VideoDecoder implements AutoCloseable {
     /** More errors than this after the last packet mean that the decoder will never finish. */
     private static final int MAX_ERRORS_AT_END = 1000;
 
-    private final String file;
     private final VideoContainer container;
     private final AVPacket packet;
     private final AVFrame frame;
@@ -35,37 +32,28 @@ public final class VideoDecoder implements AutoCloseable {
     private long damaged;
 
     /**
-     * Opens a file.
-     *
-     * @param name what messages call it
-     * @param threads threads to decode with, at least 1
+     * @param file what messages call it
      * @throws FlowCutException of type BadInput when the file is missing, no video, or of a kind that is not known or not allowed;
      *     of type NativeLibrary when FFmpeg does not load on this machine
      */
-    public VideoDecoder(Path path, String name, Codecs codecs, int threads) {
-        this.file = name;
-        container = new VideoContainer(path, name, codecs);
+    public VideoDecoder(Path path, String file, Codecs codecs, int threads) {
+        container = new VideoContainer(path, file, codecs);
         packet = avcodec.av_packet_alloc();
         frame = avutil.av_frame_alloc();
         codec = new AVCodecContext(null);
-        boolean opened = false;
-        try (PointerScope scope = new PointerScope()) {
-            AVCodecParameters parameters = container.parameters();
-            codecs.refusal(parameters.codec_id()).ifPresent(cause -> {
-                throw FlowCutException.badInput(file, cause);
-            });
-            new FrameSize(parameters.width(), parameters.height()).check(file);
+        try {
             orientation = container.orientation();
-            openCodec(parameters, threads);
-            opened = true;
-        } finally {
-            if (!opened) {
-                close();
-            }
+            openCodec(file, codecs, threads);
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
         }
     }
 
-    private void openCodec(AVCodecParameters parameters, int threads) {
+    private void openCodec(String file, Codecs codecs, int threads) {
+        AVCodecParameters parameters = container.parameters();
+        codecs.check(file, parameters.codec_id());
+        new FrameSize(parameters.width(), parameters.height()).check(file);
         AVCodec decoder = avcodec.avcodec_find_decoder(parameters.codec_id());
         codec = avcodec.avcodec_alloc_context3(decoder);
         boolean ready = avcodec.avcodec_parameters_to_context(codec, parameters) >= 0;
@@ -73,7 +61,7 @@ public final class VideoDecoder implements AutoCloseable {
         // Some slack over the largest frame, for codecs that pad it to whole blocks.
         codec.max_pixels(FrameSize.MOST_PIXELS + FrameSize.MOST_PIXELS / 8);
         int[] timeBase = container.timeBase();
-        codec.pkt_timebase(avutil.av_make_q(timeBase[0], timeBase[1]));
+        codec.pkt_timebase().num(timeBase[0]).den(timeBase[1]);
         if (!ready || avcodec.avcodec_open2(codec, decoder, (AVDictionary) null) < 0) {
             throw FlowCutException.badInput(file, "the video cannot be decoded");
         }
@@ -85,50 +73,40 @@ public final class VideoDecoder implements AutoCloseable {
         return this;
     }
 
-    /** Whether players show the frames mirrored. */
-    public boolean isMirrored() {
-        return orientation.mirrored();
+    public VideoContainer container() {
+        return container;
     }
 
     /** Decodes the next frame; false at the end. */
     public boolean next() {
-        try (PointerScope scope = new PointerScope()) {
-            while (true) {
-                int result = avcodec.avcodec_receive_frame(codec, frame);
-                if (result == 0) {
-                    return true;
-                }
-                if (result == avutil.AVERROR_EOF()) {
-                    return false;
-                }
-                if (result != avutil.AVERROR_EAGAIN()) {
-                    damaged++;
-                }
-                if (flushing) {
-                    if (++errorsAtEnd > MAX_ERRORS_AT_END) {
-                        return false;
-                    }
-                } else {
-                    feed();
-                }
+        while (true) {
+            int result = avcodec.avcodec_receive_frame(codec, frame);
+            if (result == 0 || result == avutil.AVERROR_EOF()) {
+                return result == 0;
+            }
+            if (result != avutil.AVERROR_EAGAIN()) {
+                damaged++;
+            }
+            if (!flushing) {
+                feed();
+            } else if (++errorsAtEnd > MAX_ERRORS_AT_END) {
+                return false;
             }
         }
     }
 
     /** Gives the decoder the next packet of the stream, or tells it that there is none. */
     private void feed() {
-        if (container.read(packet)) {
-            if (avcodec.avcodec_send_packet(codec, packet) < 0) {
-                damaged++;
-            }
+        flushing = !container.read(packet);
+        if (flushing) {
+            avcodec.avcodec_send_packet(codec, null);
+        } else {
+            damaged += avcodec.avcodec_send_packet(codec, packet) < 0 ? 1 : 0;
             avcodec.av_packet_unref(packet);
-            return;
         }
-        flushing = true;
-        avcodec.avcodec_send_packet(codec, null);
     }
 
-    /** Goes to a key frame at or before a time stamp, in units of {@link #timeBase()}; false when that fails. */
+    /** Goes to a key frame at or before a time stamp, in units of the time base; false when that fails. */
     public boolean seek(long timestamp) {
         boolean found = container.seek(timestamp);
         avcodec.avcodec_flush_buffers(codec);
@@ -138,17 +116,12 @@ public final class VideoDecoder implements AutoCloseable {
     }
 
     /**
-     * Time stamp of the decoded frame in units of {@link #timeBase()}; {@code Long.MIN_VALUE} when it has none. That of a raw
+     * Time stamp of the decoded frame in units of the time base; {@code Long.MIN_VALUE} when it has none. That of a raw
      * stream is the number of its packet, which tells the frame, but does not rise.
      */
     public long timestamp() {
         long timestamp = container.isRaw() ? frame.pts() : frame.best_effort_timestamp();
         return timestamp == avutil.AV_NOPTS_VALUE ? Long.MIN_VALUE : timestamp;
-    }
-
-    /** Whether the file has no time stamps, and its frames are told by the numbers of their packets. */
-    public boolean isRaw() {
-        return container.isRaw();
     }
 
     /** Whether decoding can start at the decoded frame. */
@@ -173,16 +146,6 @@ public final class VideoDecoder implements AutoCloseable {
     /** The decoded frame as FFmpeg has it, not turned; the next one takes its place. */
     public AVFrame frame() {
         return frame;
-    }
-
-    /** Numerator and denominator of the unit of time stamps in seconds. */
-    public int[] timeBase() {
-        return container.timeBase();
-    }
-
-    /** Number of frames that the file says it shows; 0 when it does not say. */
-    public long declaredFrames() {
-        return container.declaredFrames();
     }
 
     /** Number of packets so far that could not be decoded. */

@@ -22,9 +22,7 @@ import io.flowcut.workflows.video.VideoSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Gives each video of a run its {@code footage} settings. Mask images are read here, once, and go to the store: workers need not reach
@@ -34,17 +32,15 @@ final class Choices {
     private final Storage storage;
     private final FootageConfig ofRun;
     private final Map<Location, ArtifactRef> stored = new HashMap<>();
-    private final Optional<VideoSource.Choice> usual;
 
     Choices(Storage storage, FootageConfig ofRun) {
         this.storage = storage;
         this.ofRun = ofRun.inPercent();
-        usual = choice(this.ofRun, Location::of);
     }
 
     /** Of a video that has no settings of its own. */
-    Optional<VideoSource.Choice> usual() {
-        return usual;
+    VideoSource.Choice usual() {
+        return choice(ofRun, Location::of);
     }
 
     /**
@@ -54,7 +50,7 @@ final class Choices {
      * @param own its member {@code footage}
      * @param place finds a mask image that the line names
      */
-    Optional<VideoSource.Choice> of(String where, JsonNode own, Function<String, Location> place) {
+    VideoSource.Choice of(String where, JsonNode own, Function<String, Location> place) {
         if (!own.isObject()) {
             throw FlowCutException.badInput(where, "\"footage\" is not an object such as {\"start\": \"1:30\"}");
         }
@@ -65,22 +61,16 @@ final class Choices {
             JsonNode usualValue = merged.path(member.getKey());
             JsonNode value = typed(member.getKey(), member.getValue(), usualValue);
             if (usualValue.isMissingNode()) {
-                throw FlowCutException.badInput(
-                        where,
-                        "footage has no setting " + Json.COMPACT.valueToTree(member.getKey()) + "; known: "
-                                + merged.properties().stream()
-                                        .map(Map.Entry::getKey)
-                                        .collect(Collectors.joining(", ")));
+                String name = TextNode.valueOf(member.getKey()).toString();
+                String known = String.join(", ", (Iterable<String>) merged::fieldNames);
+                throw FlowCutException.badInput(where, "footage has no setting " + name + "; known: " + known);
             }
             boolean fits =
                     value.getNodeType() == usualValue.getNodeType() || (value.isNumber() && usualValue.isTextual());
             if (!fits || value.asDouble() < 0) {
-                throw FlowCutException.badInput(
-                        where,
-                        "footage." + member.getKey() + " is not "
-                                + (usualValue.isTextual()
-                                        ? "a text"
-                                        : usualValue.isBoolean() ? "true or false" : "a number from 0"));
+                String other = usualValue.isBoolean() ? "true or false" : "a number from 0";
+                String expected = usualValue.isTextual() ? "a text" : other;
+                throw FlowCutException.badInput(where, "footage." + member.getKey() + " is not " + expected);
             }
             merged.set(member.getKey(), value);
         }
@@ -89,10 +79,8 @@ final class Choices {
             settings = Json.COMPACT.treeToValue(merged, FootageConfig.class).inPercent();
             Settings.check(settings);
         } catch (JsonProcessingException | FlowCutException e) {
-            throw new FlowCutException(
-                    ErrorType.BAD_INPUT,
-                    where + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                    e);
+            String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
+            throw new FlowCutException(ErrorType.BAD_INPUT, where + ": " + cause, e);
         }
         String named = own.path("region").asText() + ";" + own.path("ignore").asText();
         return choice(
@@ -122,10 +110,10 @@ final class Choices {
         return value;
     }
 
-    private Optional<VideoSource.Choice> choice(FootageConfig settings, Function<String, Location> place) {
+    private VideoSource.Choice choice(FootageConfig settings, Function<String, Location> place) {
         Map<String, ArtifactRef> masks = new HashMap<>();
         settings.masks().forEach(mask -> masks.put(mask, stored.computeIfAbsent(place.apply(mask), this::store)));
-        return Optional.of(new VideoSource.Choice(settings, masks, /* stack= */ false));
+        return new VideoSource.Choice(settings, masks, /* stack= */ false);
     }
 
     private ArtifactRef store(Location file) {

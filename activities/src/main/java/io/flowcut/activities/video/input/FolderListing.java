@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * What lies in a folder, each list in natural order. Names that start with a dot are left out, and so are what this program
@@ -35,32 +34,24 @@ public record FolderListing(
     }
 
     public static FolderListing of(FileSystem files, Location folder, Collection<FileSystem.Entry> entries) {
-        Set<String> own = OwnOutputs.among(
-                files, folder, entries.stream().map(FolderListing::name).toList());
-        return new FolderListing(
-                names(entries, own, entry -> !entry.folder() && InputKind.of(name(entry)) == InputKind.PICTURE),
-                names(entries, own, entry -> !entry.folder() && InputKind.of(name(entry)) == InputKind.VIDEO),
-                names(entries, own, FileSystem.Entry::folder),
-                names(entries, own, entry -> !entry.folder() && isOther(InputKind.of(name(entry)))),
-                !own.isEmpty() || entries.stream().anyMatch(entry -> OwnOutputs.isMark(name(entry))));
-    }
-
-    private static boolean isOther(InputKind kind) {
-        return kind != InputKind.PICTURE && kind != InputKind.VIDEO;
-    }
-
-    private static String name(FileSystem.Entry entry) {
-        return entry.location().name();
-    }
-
-    private static List<String> names(
-            Collection<FileSystem.Entry> entries, Set<String> own, Predicate<FileSystem.Entry> wanted) {
-        return entries.stream()
-                .filter(wanted)
-                .map(FolderListing::name)
-                .filter(name -> !name.startsWith(".") && !own.contains(name) && !name.contains("_cp_masks."))
-                .sorted(new NaturalOrder())
-                .toList();
+        List<String> all =
+                entries.stream().map(entry -> entry.location().name()).toList();
+        Set<String> own = OwnOutputs.among(files, folder, all);
+        List<String> pictures = new ArrayList<>();
+        List<String> videos = new ArrayList<>();
+        List<String> folders = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        Map<InputKind, List<String>> byKind = Map.of(InputKind.PICTURE, pictures, InputKind.VIDEO, videos);
+        for (FileSystem.Entry entry : entries) {
+            String name = entry.location().name();
+            if (!name.startsWith(".") && !own.contains(name) && !name.contains("_cp_masks.")) {
+                List<String> list = entry.folder() ? folders : byKind.getOrDefault(InputKind.of(name), others);
+                list.add(name);
+            }
+        }
+        List.of(pictures, videos, folders, others).forEach(names -> names.sort(new NaturalOrder()));
+        boolean outputs = !own.isEmpty() || all.stream().anyMatch(OwnOutputs::isMark);
+        return new FolderListing(pictures, videos, folders, others, outputs);
     }
 
     /** The first names of many, for a message. */
@@ -86,7 +77,7 @@ public record FolderListing(
             boolean looked = InputKind.of(name) == InputKind.OTHER
                     && !PREVIEWS.contains(ending)
                     && strange.getOrDefault(ending, 0) < LOOKED_INTO;
-            switch (looked ? FileContent.kind(files, folder.resolve(name)) : InputKind.OTHER) {
+            switch (looked ? InputKind.ofContent(files, folder.resolve(name)) : InputKind.OTHER) {
                 case PICTURE -> found.pictures.add(name);
                 case VIDEO -> found.videos.add(name);
                 default -> {

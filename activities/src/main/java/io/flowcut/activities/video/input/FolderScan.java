@@ -47,11 +47,7 @@ final class FolderScan {
         this.found = found;
     }
 
-    /**
-     * Scans a folder.
-     *
-     * @throws FlowCutException of type BadInput when there is no video in it, or a folder mixes frames with videos
-     */
+    /** @throws FlowCutException of type BadInput when there is no video in it, or a folder mixes frames with videos */
     void scan(Location folder) {
         visit(folder);
         later.forEach(Runnable::run);
@@ -161,12 +157,10 @@ final class FolderScan {
     }
 
     private void checkNotMixed(Location folder, FolderListing listing) {
-        String frame = listing.pictures().get(0);
+        String holds = "holds frames (" + listing.pictures().get(0) + ") and ";
         if (!listing.videos().isEmpty()) {
-            throw FlowCutException.badInput(
-                    folder,
-                    "holds frames (" + frame + ") and video files ("
-                            + listing.videos().get(0) + "); a folder must hold one or the other");
+            String videoFiles = "video files (" + listing.videos().get(0) + ")";
+            throw FlowCutException.badInput(folder, holds + videoFiles + "; a folder must hold one or the other");
         }
         for (String name : listing.folders()) {
             if (isMaskFolder(name)) {
@@ -174,10 +168,8 @@ final class FolderScan {
             }
             FolderListing inner = FolderListing.of(files, folder.resolve(name));
             if (!inner.pictures().isEmpty() || !inner.videos().isEmpty()) {
-                throw FlowCutException.badInput(
-                        folder,
-                        "holds frames (" + frame + ") and a folder with more (" + name
-                                + "); a folder must hold one video's frames or several videos");
+                String rule = "a folder must hold one video's frames or several videos";
+                throw FlowCutException.badInput(folder, holds + "a folder with more (" + name + "); " + rule);
             }
         }
     }

@@ -1,11 +1,24 @@
 package io.flowcut.activities.video.input;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.image.TiffStack;
+import io.flowcut.activities.video.decode.VideoContainer;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
+import org.bytedeco.ffmpeg.avformat.AVInputFormat;
+import org.bytedeco.ffmpeg.avformat.AVProbeData;
+import org.bytedeco.ffmpeg.global.avformat;
+import org.bytedeco.javacpp.BytePointer;
+import org.bytedeco.javacpp.IntPointer;
 
-/** What a file is. The usual endings say it at once; any other file is looked into. */
+/** What a file is. The usual endings say it at once; any other file is told by what it begins with, which FFmpeg knows. */
 enum InputKind {
     PICTURE(Set.of("jpg", "jpeg", "png")),
     VIDEO(Set.of("mp4", "avi", "mov", "mkv", "webm", "m4v")),
@@ -15,6 +28,14 @@ enum InputKind {
     /** What users are told that was looked for. */
     static final String LOOKED_FOR =
             "a folder of frames (jpg, png, tif, bmp, webp), a video file (mp4, mov, mkv, mts, a TIFF stack and others), a folder of such folders or files, or a list (txt, csv, tsv, jsonl, json, manifest)";
+
+    /** Some packets of a camera's stream, or the headers of a raw one. */
+    private static final int HEAD = 1 << 16;
+
+    private static final Set<String> IMAGE_FORMATS = Set.of("jpeg_pipe", "png_pipe", "bmp_pipe", "webp_pipe");
+    /** Sound comes in the containers of videos. What lies elsewhere is not fetched to look for a video in it. */
+    private static final Set<String> SOUND =
+            Set.of("m4a", "m4b", "m4r", "mka", "oga", "ogg", "opus", "spx", "wma", "aac", "mp3", "3ga");
 
     private final Set<String> endings;
 
@@ -36,7 +57,46 @@ enum InputKind {
     /** The kind of a file: by its ending, else by its content; OTHER when it is neither image nor video nor manifest. */
     static InputKind of(FileSystem files, Location file) {
         InputKind kind = of(file.name());
-        return kind == OTHER ? FileContent.kind(files, file) : kind;
+        return kind == OTHER ? ofContent(files, file) : kind;
+    }
+
+    /** PICTURE, VIDEO or OTHER, whatever the file's name is. */
+    static InputKind ofContent(FileSystem files, Location file) {
+        byte[] head;
+        try (InputStream in = files.open(file).orElseGet(InputStream::nullInputStream)) {
+            head = in.readNBytes(HEAD);
+        } catch (IOException e) {
+            throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
+        }
+        if (Tiff.begins(head)) {
+            var entry = files.stat(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
+            try (Tiff tiff = Tiff.of(files, entry)) {
+                return TiffStack.isStack(tiff) ? VIDEO : PICTURE;
+            }
+        }
+        String format = head.length == 0 ? "" : format(head);
+        if (IMAGE_FORMATS.contains(format)) {
+            return PICTURE;
+        }
+        boolean video = VideoContainer.isKnown(format)
+                && file.path().map(VideoContainer::holdsVideo).orElseGet(() -> !SOUND.contains(ending(file.name())));
+        return video ? VIDEO : OTHER;
+    }
+
+    /** What FFmpeg calls the format that a file begins like; empty when it knows none. */
+    private static String format(byte[] head) {
+        NativeLibraries.loadVideo();
+        // FFmpeg reads on in zeros behind the end.
+        try (BytePointer bytes = new BytePointer(Arrays.copyOf(head, head.length + avformat.AVPROBE_PADDING_SIZE));
+                AVProbeData data = new AVProbeData();
+                BytePointer name = new BytePointer("");
+                IntPointer score = new IntPointer(1)) {
+            data.filename(name).buf(bytes).buf_size(head.length);
+            AVInputFormat found = avformat.av_probe_input_format3(data, 1, score);
+            return found == null || found.isNull() || score.get() <= avformat.AVPROBE_SCORE_RETRY / 2
+                    ? ""
+                    : found.name().getString();
+        }
     }
 
     /** What comes after the last dot, in small letters; the whole name when it has none. */

@@ -26,18 +26,10 @@ public final class InputResolver {
     private final FootageConfig footage;
     private final Map<String, String> prompts = new HashMap<>();
 
-    /**
-     * @param storage where inputs in S3 are looked for; takes the frame lists of manifests
-     * @param footage what is labelled of each video, unless its line in a manifest says otherwise
-     */
+    /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
         this.footage = footage;
         this.storage = storage;
-    }
-
-    /** Like {@link #resolve(List, KnownVideos, IntConsumer)} for a new output folder. */
-    public List<VideoSource> resolve(List<String> inputs) {
-        return resolve(inputs, new KnownVideos(), videos -> {});
     }
 
     /**
@@ -54,6 +46,7 @@ public final class InputResolver {
         }
         List<Found> found = new ArrayList<>();
         Choices choices = new Choices(storage, footage);
+        Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
         ManifestReader manifests = new ManifestReader(storage, choices);
         for (String input : inputs) {
             resolveOne(input, manifests, video -> {
@@ -62,13 +55,12 @@ public final class InputResolver {
             });
         }
         List<VideoSource> videos = new ArrayList<>();
-        for (VideoSource named : VideoIds.assign(found, known)) {
+        for (String id : new VideoIds(found, known).assign()) {
             Found video = found.get(videos.size());
-            String id = named.videoId();
             known.put(id, video.uri());
             video.prompts().ifPresent(path -> prompts.put(id, path));
             VideoSource source = new VideoSource(
-                    id, video.uri(), video.frameList(), video.choice().or(choices::usual), Optional.empty());
+                    id, video.uri(), video.frameList(), video.choice().or(() -> usual), Optional.empty());
             videos.add(Tiff.isNamedLikeOne(video.uri()) ? source.asStack() : source);
         }
         return videos;
@@ -90,13 +82,8 @@ public final class InputResolver {
             new FolderScan(storage.files(), (video, name) -> sink.accept(Found.at(video, name, place))).scan(place);
             return;
         }
-        if (ManifestReader.isPlainList(place)) {
-            manifests.read(place, sink);
-            return;
-        }
-        String name = place.name();
-        switch (InputKind.of(storage.files(), place)) {
-            case VIDEO -> sink.accept(Found.at(place, Location.stem(name), place));
+        switch (ManifestReader.isPlainList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
+            case VIDEO -> sink.accept(Found.at(place, Location.stem(place.name()), place));
             case MANIFEST -> manifests.read(place, sink);
             case PICTURE ->
                 throw FlowCutException.badInput(shown, "a single image; give the folder that holds the frames");

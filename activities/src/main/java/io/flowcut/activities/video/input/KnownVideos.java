@@ -1,5 +1,7 @@
 package io.flowcut.activities.video.input;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -7,11 +9,9 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,7 +59,7 @@ public final class KnownVideos {
         files.write(output.resolve(OutputNames.VIDEO_IDS), out -> {
             for (Map.Entry<String, String> video : uris.entrySet()) {
                 if (video.getKey().equals(ids.get(video.getValue()))) {
-                    out.write(Json.COMPACT.writeValueAsBytes(new Line(video.getKey(), video.getValue())));
+                    out.write(Json.bytes(new Line(video.getKey(), video.getValue())));
                     out.write('\n');
                 }
             }
@@ -74,49 +74,20 @@ public final class KnownVideos {
         return Set.copyOf(ids.values());
     }
 
-    /** The known videos whose ids no video at hand has. */
-    Absent absent(Set<String> present) {
-        Absent absent = new Absent();
+    /** The ids that no video at hand has, under each end of the paths of their videos. Inputs are often moved with their output. */
+    ListMultimap<List<String>, String> absent(Set<String> present) {
+        ListMultimap<List<String>, String> byEnd = ArrayListMultimap.create();
         ids.forEach((uri, id) -> {
-            if (!present.contains(id)) {
-                absent.add(id, names(uri));
+            List<String> names = present.contains(id) ? List.of() : names(uri);
+            for (int first = 0; first < names.size(); first++) {
+                byEnd.put(names.subList(first, names.size()), id);
             }
         });
-        return absent;
+        return byEnd;
     }
 
     /** The names from the root down to a video, composed in Unicode. */
     static List<String> names(String uri) {
         return Location.of(uri).names().stream().map(SpelledPath::composed).toList();
-    }
-
-    /** Videos that are not where they were, as a tree of their paths from the end. Inputs are often moved with their output. */
-    static final class Absent {
-        private final Map<String, Absent> above = new HashMap<>(2);
-        private final List<String> ids = new ArrayList<>(1);
-
-        private void add(String id, List<String> names) {
-            Absent end = this;
-            for (int i = names.size() - 1; i >= 0; i--) {
-                end = end.above.computeIfAbsent(names.get(i), name -> new Absent());
-                end.ids.add(id);
-            }
-        }
-
-        /**
-         * The id of the one video whose path ends most like a new one.
-         *
-         * @param least how many names at the end of the two paths must agree
-         */
-        Optional<String> movedTo(String uri, int least) {
-            List<String> names = names(uri);
-            Absent end = this;
-            int agree = 0;
-            while (agree < names.size() && end.above.containsKey(names.get(names.size() - 1 - agree))) {
-                end = Objects.requireNonNull(end.above.get(names.get(names.size() - 1 - agree)));
-                agree++;
-            }
-            return agree >= least && end.ids.size() == 1 ? Optional.of(end.ids.get(0)) : Optional.empty();
-        }
     }
 }

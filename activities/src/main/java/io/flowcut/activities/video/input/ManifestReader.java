@@ -23,6 +23,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -68,9 +69,9 @@ final class ManifestReader {
      * @throws FlowCutException of type BadInput that names the manifest and the line
      */
     void read(Location manifest, Consumer<Found> sink) {
-        try (InputStream in = new BufferedInputStream(storage.files()
-                .open(manifest)
-                .orElseThrow(() -> FlowCutException.badInput(manifest, "no such file")))) {
+        InputStream opened =
+                storage.files().open(manifest).orElseThrow(() -> FlowCutException.badInput(manifest, "no such file"));
+        try (InputStream in = new BufferedInputStream(opened)) {
             in.mark(START_BYTES);
             byte[] start = in.readNBytes(START_BYTES);
             in.reset();
@@ -103,7 +104,8 @@ final class ManifestReader {
             if (!text.isBlank() && !text.startsWith("#")) {
                 any = true;
                 String where = manifest + " line " + number;
-                sink.accept(isJson(text) ? parse(where, manifest, text) : plain(where, manifest, text.strip()));
+                boolean isJson = "{[\"".indexOf(text.strip().charAt(0)) >= 0;
+                sink.accept(isJson ? parse(where, manifest, text) : plain(where, manifest, text.strip()));
             }
         }
         return any;
@@ -111,19 +113,17 @@ final class ManifestReader {
 
     private boolean readTable(Location table, byte[] content, Consumer<Found> sink) {
         String file = table.toString();
-        List<VideoTable.Entry> entries = new VideoTable(
-                        file, TextFile.rows(file, TextFile.text(file, content)), cell -> exists(table, cell))
-                .entries();
+        List<TextFile.Row> rows = TextFile.rows(file, TextFile.text(file, content));
+        List<VideoTable.Entry> entries = new VideoTable(file, rows, cell -> exists(table, cell)).entries();
         for (VideoTable.Entry row : entries) {
-            Found video = plain(row.where(), table, row.uri());
+            String where = row.where();
+            Found video = plain(where, table, row.uri());
+            String name = row.id().map(id -> chosen(where, id)).orElse(video.name());
+            var choice =
+                    Optional.of(row.footage()).filter(own -> !own.isEmpty()).map(own -> choice(where, table, own));
+            Optional<String> prompts = row.prompts().map(path -> uri(where, table, path));
             sink.accept(new Found(
-                    row.id().map(id -> chosen(row.where(), id)).orElse(video.name()),
-                    video.uri(),
-                    video.depth(),
-                    row.id().isPresent(),
-                    Optional.empty(),
-                    row.footage().isEmpty() ? Optional.empty() : choice(row.where(), table, row.footage()),
-                    row.prompts().map(path -> uri(row.where(), table, path))));
+                    name, video.uri(), video.depth(), row.id().isPresent(), Optional.empty(), choice, prompts));
         }
         return !entries.isEmpty();
     }
@@ -141,10 +141,6 @@ final class ManifestReader {
         }
     }
 
-    private static boolean isJson(String line) {
-        return "{[\"".indexOf(line.strip().charAt(0)) >= 0;
-    }
-
     /** A video that is called by its file or folder. */
     private Found plain(String where, Location manifest, String line) {
         String uri = uri(where, manifest, line);
@@ -152,11 +148,10 @@ final class ManifestReader {
         boolean folder = place.path().filter(Files::isDirectory).isPresent();
         if (InputKind.of(place.name()) != InputKind.VIDEO
                 && place.path().filter(Files::notExists).isPresent()) {
+            String expected = "expected a video, or a JSON object with video_id and uri";
             throw FlowCutException.badInput(
                     where,
-                    "\"" + shown(Redaction.of(line))
-                            + "\" is of unknown kind, and no such file is there; expected a video,"
-                            + " or a JSON object with video_id and uri");
+                    "\"" + shown(Redaction.of(line)) + "\" is of unknown kind, and no such file is there; " + expected);
         }
         String name = folder ? FolderScan.nameOf(place) : Location.stem(place.name());
         return Found.at(place, name, manifest.parent());
@@ -166,21 +161,17 @@ final class ManifestReader {
         JsonNode node = tree(where, line);
         String id = chosen(where, text(where, node, "video_id"));
         String uri = uri(where, manifest, text(where, node, "uri"));
-        Optional<VideoSource.Choice> choice =
-                node.hasNonNull("footage") ? choice(where, manifest, node.get("footage")) : Optional.empty();
-        return new Found(
-                id,
-                uri,
-                1,
-                /* chosen= */ true,
-                frames(where, node, Location.of(uri)),
-                choice,
-                node.hasNonNull("prompts")
-                        ? Optional.of(uri(where, manifest, text(where, node, "prompts")))
-                        : Optional.empty());
+        var choice = member(node, "footage").map(own -> choice(where, manifest, own));
+        var frames = member(node, "frames").map(list -> frames(where, list, Location.of(uri)));
+        var prompts = member(node, "prompts").map(any -> uri(where, manifest, text(where, node, "prompts")));
+        return new Found(id, uri, 1, /* chosen= */ true, frames, choice, prompts);
     }
 
-    private Optional<VideoSource.Choice> choice(String where, Location manifest, JsonNode footage) {
+    private static Optional<JsonNode> member(JsonNode node, String name) {
+        return Optional.ofNullable(node.get(name)).filter(value -> !value.isNull());
+    }
+
+    private VideoSource.Choice choice(String where, Location manifest, JsonNode footage) {
         return choices.of(where, footage, mask -> Location.of(uri(where, manifest, mask)));
     }
 
@@ -235,18 +226,14 @@ final class ManifestReader {
         if (place.path().isEmpty() || place.path().get().isAbsolute()) {
             return place.uri();
         }
-        Location found = manifest.parent()
+        return manifest.parent()
                 .below(uri)
+                .map(found -> Location.of(found.toString(), named).uri())
                 .orElseThrow(() ->
                         FlowCutException.badInput(where, "uri \"" + shown + "\" leads out of the manifest's folder"));
-        return Location.of(found.toString(), named).uri();
     }
 
-    private Optional<ArtifactRef> frames(String where, JsonNode node, Location folder) {
-        JsonNode frames = node.path("frames");
-        if (frames.isMissingNode() || frames.isNull()) {
-            return Optional.empty();
-        }
+    private ArtifactRef frames(String where, JsonNode frames, Location folder) {
         if (!frames.isArray() || frames.isEmpty()) {
             throw FlowCutException.badInput(where, "\"frames\" is not a list of file names");
         }
@@ -255,27 +242,22 @@ final class ManifestReader {
         for (JsonNode frame : frames) {
             String name = frame.isTextual() ? frame.textValue() : "";
             if (!isFileName(name)) {
-                throw FlowCutException.badInput(
-                        where,
-                        "frame " + shown(frame.toString()) + " is not a plain file name, without folders and \"..\"");
+                String rule = " is not a plain file name, without folders and \"..\"";
+                throw FlowCutException.badInput(where, "frame " + shown(frame.toString()) + rule);
             }
             if (!seen.add(name)) {
                 throw FlowCutException.badInput(where, "frame \"" + shown(name) + "\" is listed twice");
             }
-            names.add(folder.path()
-                    .map(path ->
-                            Location.of(SpelledPath.onDisk(path.resolve(name))).name())
-                    .orElse(name));
+            Optional<Path> onDisk = folder.path().map(path -> SpelledPath.onDisk(path.resolve(name)));
+            names.add(onDisk.map(file -> file.getFileName().toString()).orElse(name));
         }
-        return Optional.of(StoredJson.write(storage.artifacts(), names));
+        return StoredJson.write(storage.artifacts(), names);
     }
 
     /** Whether a name stays in its folder on any system. */
     private static boolean isFileName(String name) {
-        return !name.isBlank()
-                && !name.equals(".")
-                && !name.equals("..")
-                && name.chars().noneMatch(c -> c == '/' || c == '\\' || Character.isISOControl(c));
+        boolean plain = name.chars().noneMatch(c -> c == '/' || c == '\\' || Character.isISOControl(c));
+        return plain && !name.isBlank() && !name.equals(".") && !name.equals("..");
     }
 
     private static String shown(String text) {

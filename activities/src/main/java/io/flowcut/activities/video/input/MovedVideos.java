@@ -25,11 +25,10 @@ public record MovedVideos(FileSystem files, Location folder) {
         }
         // The longest end of the old path that is found in, beside or above the folder is the likeliest.
         Path names = before.get().toAbsolutePath();
+        Path start = folder.path().get().toAbsolutePath().normalize();
         for (int skipped = 0; skipped < names.getNameCount(); skipped++) {
             Path end = names.subpath(skipped, names.getNameCount());
-            for (Path above = folder.path().get().toAbsolutePath().normalize();
-                    above != null;
-                    above = above.getParent()) {
+            for (Path above = start; above != null; above = above.getParent()) {
                 if (isThere(above.resolve(end))) {
                     return Location.of(above.resolve(end)).uri();
                 }

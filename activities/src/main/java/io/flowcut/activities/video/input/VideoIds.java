@@ -1,5 +1,6 @@
 package io.flowcut.activities.video.input;
 
+import com.google.common.collect.ListMultimap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
@@ -35,8 +36,6 @@ public final class VideoIds {
     private static final Pattern LEADING = Pattern.compile("^[^A-Za-z0-9]+");
 
     /**
-     * A video that was found.
-     *
      * @param name of its file without the ending, or of its folder; the id where the user chose one
      * @param depth how many names at the end of its URI lie below the input that it was found in; 1 for an input itself
      * @param chosen whether the name is an id that the user chose
@@ -57,10 +56,11 @@ public final class VideoIds {
             List<String> above = input.names();
             boolean below = names.size() > above.size()
                     && names.subList(0, above.size()).equals(above);
+            int depth = below ? names.size() - above.size() : 1;
             return new Found(
                     name,
                     video.uri(),
-                    below ? names.size() - above.size() : 1,
+                    depth,
                     /* chosen= */ false,
                     Optional.empty(),
                     Optional.empty(),
@@ -73,27 +73,23 @@ public final class VideoIds {
     private final @Nullable String[] ids;
     private final Set<String> taken = new HashSet<>();
 
-    private VideoIds(List<Found> videos, KnownVideos known) {
+    /** No two ids that the user chose may be equal. */
+    VideoIds(List<Found> videos, KnownVideos known) {
         this.videos = videos;
         this.known = known;
         ids = new String[videos.size()];
     }
 
-    /** The videos with their ids, in the same order. No two ids that the user chose may be equal. */
-    static List<VideoSource> assign(List<Found> videos, KnownVideos known) {
-        return new VideoIds(videos, known).process();
-    }
-
-    private List<VideoSource> process() {
+    /** The ids of the videos, in their order. */
+    List<String> assign() {
         give(video -> Optional.of(video.name()).filter(name -> video.chosen()));
         give(video -> known.id(video.uri()));
         Predicate<Found> ownsName = alone(video -> safe(video.name()));
         Predicate<Found> ownsFileName = alone(video -> video.uri().replaceFirst(".*/(?=.)", ""));
-        KnownVideos.Absent absent = known.absent(taken);
+        ListMultimap<List<String>, String> absent = known.absent(taken);
         // Cameras reuse file names: one alone tells a moved video only from others that give the same id, such as
         // clip.mov and clip.mp4.
-        give(video -> absent.movedTo(
-                video.uri(), Math.max(video.depth(), ownsFileName.test(video) && !ownsName.test(video) ? 1 : 2)));
+        give(video -> movedTo(absent, video, ownsFileName.test(video) && !ownsName.test(video) ? 1 : 2));
         Function<Found, Optional<String>> ownName =
                 video -> Optional.of(safe(video.name())).filter(name -> ownsName.test(video));
         // What lies directly in an input is known by its name alone, and takes the place of an absent video of that
@@ -111,13 +107,28 @@ public final class VideoIds {
         give(video -> Optional.of(path(video)));
         give(video -> Optional.of(path(video) + "-" + hash(String.join("/", below(video)))));
         give(video -> Optional.of(path(video) + "-" + hash(video.uri())));
-        List<VideoSource> sources = new ArrayList<>(ids.length);
+        List<String> all = new ArrayList<>(ids.length);
         for (int i = 0; i < ids.length; i++) {
-            Found video = videos.get(i);
             String id = ids[i];
-            sources.add(new VideoSource(id == null ? numbered(video) : id, video.uri(), video.frameList()));
+            all.add(id == null ? numbered(videos.get(i)) : id);
         }
-        return sources;
+        return all;
+    }
+
+    /**
+     * The id of the one absent video whose path ends most like that of a new one.
+     *
+     * @param least how many names at the end must agree; all that lie below the input must, too
+     */
+    private static Optional<String> movedTo(ListMultimap<List<String>, String> absent, Found video, int least) {
+        List<String> names = KnownVideos.names(video.uri());
+        for (int first = 0; first <= names.size() - Math.max(video.depth(), least); first++) {
+            List<String> alike = absent.get(names.subList(first, names.size()));
+            if (!alike.isEmpty()) {
+                return alike.size() == 1 ? Optional.of(alike.get(0)) : Optional.empty();
+            }
+        }
+        return Optional.empty();
     }
 
     /** Tells the videos that share something with no other one. */

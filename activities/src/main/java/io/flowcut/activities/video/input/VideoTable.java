@@ -43,15 +43,12 @@ final class VideoTable {
     private final int videos;
 
     /**
-     * A row of the table.
-     *
-     * @param where names it in messages
+     * @param where names the row in messages
      * @param footage the settings that it gives, as text
      */
     record Entry(String where, String uri, Optional<String> id, ObjectNode footage, Optional<String> prompts) {}
 
     /**
-     * @param file names it in messages
      * @param exists whether a cell names a file or folder that is there
      * @throws FlowCutException of type BadInput when no column has videos
      */
@@ -71,10 +68,8 @@ final class VideoTable {
         rows = written.subList(headings.isEmpty() ? above.size() : written.indexOf(header) + 1, written.size());
         videos = videoColumn(above.size() < written.size() ? written.get(above.size()) : header);
         if (headings.isEmpty() && !above.isEmpty()) {
-            LOG.warn(
-                    "{}: no video is found above row {}, so the list begins there",
-                    file,
-                    rows.get(0).number());
+            int first = rows.get(0).number();
+            LOG.warn("{}: no video is found above row {}, so the list begins there", file, first);
         }
         warnOfUnusedColumns();
     }
@@ -128,19 +123,15 @@ final class VideoTable {
         for (int column = 0; column < width; column++) {
             int at = column;
             String heading = at < headings.size() ? headings.get(at) : "";
-            if (at != videos
-                    && !heading.equals(ID)
-                    && !heading.equals(PROMPTS)
-                    && !SETTINGS.containsKey(heading)
-                    && rows.stream().anyMatch(row -> !row.cell(at).isEmpty())) {
+            boolean used =
+                    at == videos || heading.equals(ID) || heading.equals(PROMPTS) || SETTINGS.containsKey(heading);
+            if (!used && rows.stream().anyMatch(row -> !row.cell(at).isEmpty())) {
                 unused.add(heading.isEmpty() ? "column " + (at + 1) : header.cell(at));
             }
         }
         if (!unused.isEmpty()) {
-            LOG.warn(
-                    "{}: not used: {}; columns count under the headings video_id, start, end, fps, region, ignore and prompts",
-                    file,
-                    String.join(", ", unused));
+            String hint = "columns count under the headings video_id, start, end, fps, region, ignore and prompts";
+            LOG.warn("{}: not used: {}; {}", file, String.join(", ", unused), hint);
         }
     }
 
@@ -152,26 +143,23 @@ final class VideoTable {
             if (row.cell(videos).isEmpty()) {
                 LOG.warn("{}: names no video", where);
             } else if (!row.cells().equals(header.cells())) {
-                Optional<String> id =
-                        Optional.of(row.cell(headings.indexOf(ID))).filter(cell -> !cell.isEmpty());
-                entries.add(new Entry(
-                        where,
-                        row.cell(videos),
-                        id,
-                        footage(row, row.cell(videos)),
-                        Optional.of(row.cell(headings.indexOf(PROMPTS))).filter(cell -> !cell.isEmpty())));
+                entries.add(new Entry(where, row.cell(videos), cell(row, ID), footage(row), cell(row, PROMPTS)));
             }
         }
         return entries;
     }
 
-    private ObjectNode footage(Row row, String video) {
+    private Optional<String> cell(Row row, String heading) {
+        return Optional.of(row.cell(headings.indexOf(heading))).filter(cell -> !cell.isEmpty());
+    }
+
+    private ObjectNode footage(Row row) {
         ObjectNode footage = Json.COMPACT.createObjectNode();
         for (int column = 0; column < headings.size(); column++) {
             String heading = headings.get(column);
             String cell = row.cell(column);
             // The table of a recorder has the channels of its cameras.
-            boolean applies = !heading.matches("channel|slice") || Tiff.isNamedLikeOne(video);
+            boolean applies = !heading.matches("channel|slice") || Tiff.isNamedLikeOne(row.cell(videos));
             if (SETTINGS.containsKey(heading) && !cell.isEmpty() && applies) {
                 footage.put(
                         SETTINGS.get(heading),

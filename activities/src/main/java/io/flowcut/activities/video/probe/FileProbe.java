@@ -3,7 +3,6 @@ package io.flowcut.activities.video.probe;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
@@ -16,14 +15,15 @@ import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.activities.video.decode.VideoDecoder;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -38,34 +38,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notes the time stamp of every frame of a video file; memory does not grow but for the time stamps. It decodes all frames, or reads
- * the packets without decoding them. To be used once.
+ * the packets without decoding them.
  */
-public final class FileProbe {
+public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selection, StepProgress progress) {
     /** How the warning about packets that cannot be decoded begins. */
     public static final String DAMAGED = "the file is damaged: ";
 
     private static final int THREADS = 2;
-
-    private final Storage storage;
-    private final FileSystem.Entry entry;
-    private final String file;
-    private final Codecs codecs;
-    private final Selection selection;
-    private final StepProgress progress;
-    private final List<String> warnings = new ArrayList<>();
-    private long[] timestamps = new long[1024];
-    private final BitSet keyFrames = new BitSet();
-    private int frames;
-    private boolean seekable = true;
-
-    FileProbe(Storage storage, FileSystem.Entry entry, Selection selection, StepProgress progress) {
-        this.storage = storage;
-        this.entry = entry;
-        this.file = entry.location().toString();
-        codecs = new Codecs(storage.extraCodecs());
-        this.selection = selection;
-        this.progress = progress;
-    }
 
     /** What is done to find the frames. */
     enum Effort {
@@ -77,15 +56,24 @@ public final class FileProbe {
         COUNT
     }
 
+    private record Frames(long[] timestamps, int[] keyFrames, List<String> warnings) {
+        /** Whether every frame has a time stamp, and these rise strictly. */
+        boolean rise() {
+            return timestamps[0] != Long.MIN_VALUE
+                    && IntStream.range(1, timestamps.length).allMatch(i -> timestamps[i] > timestamps[i - 1]);
+        }
+    }
+
     VideoProber.Result probe(Effort effort) {
         Location place = entry.location();
+        String file = place.toString();
+        FootageConfig settings = selection.source().settings();
         // A copy of a long video takes longer than a step may go without a sign of life.
         Path path = place.path()
                 .or(() -> storage.scratch()
-                        .fetch(storage.files(), place, progress.countingBytes("fetched", entry.size()))
-                        .map(Scratch.Copy::path))
+                        .fetch(storage.files(), place, progress.countingBytes("fetched", entry.size())))
                 .orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
-        try (VideoDecoder decoder = new VideoDecoder(path, file, codecs, THREADS)) {
+        try (VideoDecoder decoder = new VideoDecoder(path, file, new Codecs(storage.extraCodecs()), THREADS)) {
             if (!decoder.next()) {
                 throw FlowCutException.badInput(file, "the video has no frame that can be decoded");
             }
@@ -98,92 +86,94 @@ public final class FileProbe {
             }
             Optional<ToneMap> hdr = ToneMap.of(decoder.frame());
             double aspect = decoder.pixelAspect();
-            Optional<Survey> survey = Optional.of(new Survey())
-                    .filter(any ->
-                            effort == Effort.DECODE && !selection.settings().restricts());
+            boolean decodes = effort == Effort.DECODE;
+            Optional<Survey> survey = decodes && !settings.restricts() ? Optional.of(new Survey()) : Optional.empty();
             // Refuses a wrong region before the file is read.
-            selection.layout(LabelledFrames.all(1), size, new Box(0, 0, size.width(), size.height()));
-            if (effort == Effort.DECODE || decoder.isRaw() || !list(path, decoder.timestamp())) {
-                decode(decoder, survey);
-            }
-            timestamps = Arrays.copyOf(timestamps, frames);
-            int[] timeBase = decoder.timeBase();
+            selection.layout(LabelledFrames.all(1), size);
+            Frames frames = decodes || decoder.container().isRaw()
+                    ? decode(decoder, survey)
+                    : list(path, decoder.timestamp()).orElseGet(() -> decode(decoder, survey));
+            int[] timeBase = decoder.container().timeBase();
             Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
                     entry.size(),
                     entry.modified().toEpochMilli(),
                     timeBase[0],
                     timeBase[1],
-                    timestamps,
-                    keyFrames.stream().toArray(),
-                    seekable,
+                    frames.timestamps(),
+                    frames.keyFrames(),
+                    frames.rise(),
                     mirrored,
-                    hdr.isPresent() && selection.settings().toneMap(),
+                    hdr.isPresent() && settings.toneMap(),
                     aspect == 1 ? 0 : aspect);
             // The same for a wrong range, before the file is read once more.
-            selection.frames(frames, index.apply(null).seconds());
+            selection.frames(index.apply(null));
             String content = effort == Effort.COUNT ? "" : digest(path);
             if (place.path().isPresent() && !storage.files().stat(place).equals(Optional.of(entry))) {
                 throw FlowCutException.badInput(file, "the file changed while it was read");
             }
-            boolean mirrored = decoder.isMirrored();
+            boolean mirrored = decoder.orientation().mirrored();
+            String digest = mirrored ? VideoIndex.File.mirrored(content) : content;
             return new VideoProber.Result(
-                    mirrored ? VideoIndex.File.mirrored(content) : content,
-                    size,
-                    index.apply(mirrored ? content : null),
-                    warnings,
-                    hdr,
-                    survey);
+                    digest, size, index.apply(mirrored ? content : null), frames.warnings(), hdr, survey);
         }
     }
 
-    /** Notes the frame that the decoder holds, and all after it. */
-    private void decode(VideoDecoder decoder, Optional<Survey> survey) {
+    /** The frame that the decoder holds, and all after it. */
+    private Frames decode(VideoDecoder decoder, Optional<Survey> survey) {
         FrameSize size = decoder.size();
-        StepProgress decoded = progress.counting("frames decoded", Math.max(0, decoder.declaredFrames()));
-        try (SmallImageScaler scaler = new SmallImageScaler()) {
+        Orientation orientation = decoder.orientation();
+        StepProgress decoded = progress.counting(
+                "frames decoded", Math.max(0, decoder.container().declaredFrames()));
+        LongStream.Builder timestamps = LongStream.builder();
+        BitSet keyFrames = new BitSet();
+        List<String> warnings = new ArrayList<>();
+        int frames = 0;
+        try (FrameConverter converter = new FrameConverter()) {
             do {
                 if (warnings.isEmpty() && !decoder.size().equals(size)) {
                     warnings.add("the size changes to " + decoder.size() + " at frame " + frames
                             + "; all frames are labelled at " + size + ", the size of the first");
                 }
-                Orientation orientation = decoder.orientation();
-                survey.ifPresent(
-                        one -> one.add(scaler.process(decoder.frame(), size.turned(orientation)), orientation));
-                note(decoder.timestamp(), decoder.isKeyFrame());
+                survey.ifPresent(one ->
+                        one.add(SmallImage.of(decoder.frame(), size.turned(orientation), converter), orientation));
+                timestamps.add(decoder.timestamp());
+                keyFrames.set(frames++, decoder.isKeyFrame());
                 decoded.finished(frames);
             } while (decoder.next());
         }
         if (decoder.damaged() > 0) {
             warnings.add(DAMAGED + decoder.damaged() + " packets could not be decoded");
         }
-        if (frames < decoder.declaredFrames()) {
-            warnings.add(frames + " of the " + decoder.declaredFrames() + " frames that the file declares were found");
+        long declared = decoder.container().declaredFrames();
+        if (frames < declared) {
+            warnings.add(frames + " of the " + declared + " frames that the file declares were found");
         }
+        return new Frames(timestamps.build().toArray(), keyFrames.stream().toArray(), warnings);
     }
 
     /**
-     * Notes a frame for each packet, in the order of their time stamps; false where these do not tell the frames.
+     * A frame for each packet, in the order of their time stamps; empty where these do not tell the frames.
      *
      * @param first time stamp of the first frame that can be decoded
      */
-    private boolean list(Path path, long first) {
+    private Optional<Frames> list(Path path, long first) {
         LongStream.Builder shown = LongStream.builder();
         Set<Long> keys = new HashSet<>();
         StepProgress listed = progress.tally("frames listed");
+        Codecs codecs = new Codecs(storage.extraCodecs());
         AVPacket packet = avcodec.av_packet_alloc();
-        try (VideoContainer container = new VideoContainer(path, file, codecs)) {
+        try (VideoContainer container =
+                new VideoContainer(path, entry.location().toString(), codecs)) {
             while (container.read(packet)) {
                 long timestamp = packet.pts();
                 int flags = packet.flags();
                 avcodec.av_packet_unref(packet);
-                if (timestamp == Long.MIN_VALUE || (flags & avcodec.AV_PKT_FLAG_CORRUPT) != 0) {
-                    return false;
+                boolean repeatedKey = (flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp);
+                if (timestamp == Long.MIN_VALUE || (flags & avcodec.AV_PKT_FLAG_CORRUPT) != 0 || repeatedKey) {
+                    return Optional.empty();
                 }
                 if (timestamp >= first && (flags & avcodec.AV_PKT_FLAG_DISCARD) == 0) {
                     shown.add(timestamp);
-                }
-                if ((flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp)) {
-                    return false;
                 }
                 listed.finished(0);
             }
@@ -191,31 +181,17 @@ public final class FileProbe {
             avcodec.av_packet_free(packet);
         }
         long[] sorted = shown.build().sorted().toArray();
-        if (sorted.length == 0
-                || sorted[0] != first
-                || IntStream.range(1, sorted.length).anyMatch(i -> sorted[i] == sorted[i - 1])) {
-            return false;
-        }
-        Arrays.stream(sorted).forEach(timestamp -> note(timestamp, keys.contains(timestamp)));
-        return true;
-    }
-
-    private void note(long timestamp, boolean key) {
-        if (frames == timestamps.length) {
-            timestamps = Arrays.copyOf(timestamps, frames + frames / 4);
-        }
-        seekable &= timestamp != Long.MIN_VALUE && (frames == 0 || timestamp > timestamps[frames - 1]);
-        timestamps[frames] = timestamp;
-        keyFrames.set(frames++, key);
+        IntStream keyFrames = IntStream.range(0, sorted.length).filter(i -> keys.contains(sorted[i]));
+        return Optional.of(new Frames(sorted, keyFrames.toArray(), List.of()))
+                .filter(frames -> sorted.length > 0 && sorted[0] == first && frames.rise());
     }
 
     private String digest(Path path) {
-        try {
+        try (InputStream in = Files.newInputStream(path)) {
             return new Sha256()
-                    .file(path, progress.countingBytes("hashed", entry.size()))
-                    .hex();
+                    .stream(in, progress.countingBytes("hashed", entry.size())).hex();
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the video file cannot be read", e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, entry.location() + ": the video file cannot be read", e);
         }
     }
 }

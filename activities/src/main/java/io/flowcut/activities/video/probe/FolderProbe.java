@@ -21,11 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads every frame of a folder once. Damaged frames are left out and named in a warning.
- */
+/** Reads every frame of a folder once. Damaged frames are left out and named in a warning. */
 final class FolderProbe {
     /** Damaged frames that the warning names. */
     private static final int NAMED = 3;
@@ -95,7 +94,8 @@ final class FolderProbe {
         ImageReading reading = levels.reading(upright);
         VideoIndex.Folder index = VideoIndex.Folder.of(frames, reading);
         if (!damaged.isEmpty()) {
-            warnings.add(ofDamaged());
+            String cause = StringUtils.substringAfterLast(damaged.get(0).getMessage(), ": ");
+            warnings.add("left out, since damaged: " + FolderListing.some(damagedNames, NAMED) + " (" + cause + ")");
         }
         return new VideoProber.Result(index.digest(), size, index, warnings, Optional.empty(), survey);
     }
@@ -131,11 +131,5 @@ final class FolderProbe {
         turned |= !seen.orientation().equals(Orientation.AS_STORED);
         unusual |= !seen.usual();
         frames.add(new VideoIndex.Frame(place.name(), Sha256.of(content)));
-    }
-
-    private String ofDamaged() {
-        String message = String.valueOf(damaged.get(0).getMessage());
-        return "left out, since damaged: " + FolderListing.some(damagedNames, NAMED) + " ("
-                + message.substring(message.lastIndexOf(": ") + 2) + ")";
     }
 }

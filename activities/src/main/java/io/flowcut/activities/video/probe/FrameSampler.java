@@ -8,24 +8,13 @@ import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Chooses so many frames a second of a range, by their time stamps where the frame rate varies. */
-final class FrameSampler {
+/** Chooses so many frames a second of a range, by the time of each frame where the frame rate varies. */
+record FrameSampler(LabelledFrames range, IntToDoubleFunction seconds, double fps) {
     /** The choice travels in every request about the video, so its size is bounded. Beyond so many changes of rate, it is approximate. */
     private static final int MOST_KNOTS = 256;
 
-    private final LabelledFrames range;
-    private final IntToDoubleFunction seconds;
-    private final double fps;
-
     /** The chosen frames between two knots, and the one among them that an even spread misses by the longest time. */
     private record Span(int from, int to, int worst, double error) {}
-
-    /** @param seconds the time of each frame */
-    FrameSampler(int first, int end, IntToDoubleFunction seconds, double fps) {
-        range = new LabelledFrames(first, end, 1);
-        this.seconds = seconds;
-        this.fps = fps;
-    }
 
     /** Whether the rate of a video changed too often for the choice to be exact. */
     static boolean isApproximate(LabelledFrames labelled) {
@@ -41,10 +30,8 @@ final class FrameSampler {
         if (isSteady(rate)) {
             double step = Math.max(1, rate / fps);
             // 10 of 29.97 frames a second are every third.
-            return new LabelledFrames(
-                    range.first(),
-                    range.end(),
-                    Math.abs(step - Math.rint(step)) < 0.01 * step ? Math.rint(step) : step);
+            boolean whole = Math.abs(step - Math.rint(step)) < 0.01 * step;
+            return new LabelledFrames(range.first(), range.end(), whole ? Math.rint(step) : step);
         }
         int[] chosen = byTime();
         return chosen.length == range.count() ? range : knots(chosen);

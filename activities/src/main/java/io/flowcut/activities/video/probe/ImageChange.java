@@ -31,18 +31,13 @@ record ImageChange(double moved, double mean) {
         private final SmallImage before;
         private final SmallImage after;
         private final int width;
-        private final int columns;
-        private final int rows;
         /** Levels of each image in a row of pixels, and by how much they differ. */
         private final int[] first;
 
         private final int[] second;
         private final int[] differences;
-        /** Levels of both images together in the row of pixels above, in this one and below. */
-        private int[] above;
-
-        private int[] here;
-        private int[] below;
+        /** Levels of both images together in the last three rows of pixels, by the row's number modulo three. */
+        private final int[][] both;
         /** What is to the left and to the right of each pixel of this row; 0 at the border of the image. */
         private final int[] left;
 
@@ -60,14 +55,10 @@ record ImageChange(double moved, double mean) {
             this.before = before;
             this.after = after;
             width = before.width();
-            columns = width / CELL;
-            rows = before.height() / CELL;
             first = new int[width];
             second = new int[width];
             differences = new int[width];
-            above = new int[width];
-            here = new int[width];
-            below = new int[width];
+            both = new int[3][width];
             left = new int[width];
             right = new int[width];
             across = new int[width];
@@ -76,40 +67,36 @@ record ImageChange(double moved, double mean) {
         }
 
         ImageChange process() {
-            int[] last = new int[KINDS * columns];
-            int[] cells = new int[KINDS * columns];
+            int columns = width / CELL;
+            int rows = before.height() / CELL;
+            int[] last = new int[0];
             double most = 0;
-            read(0, above);
-            read(1, here);
+            read(0);
+            read(1);
             for (int row = 0; row < rows; row++) {
                 // Pixels at the border of the image have no gradient.
                 for (int y = Math.max(1, row * CELL); y < Math.min(before.height() - 1, (row + 1) * CELL); y++) {
                     subtract(second, first, differences);
                     differences[0] = 0;
                     differences[width - 1] = 0;
-                    read(y + 1, below);
-                    sum();
-                    int[] done = above;
-                    above = here;
-                    here = below;
-                    below = done;
+                    read(y + 1);
+                    sum(both[(y - 1) % 3], both[y % 3], both[(y + 1) % 3]);
                 }
-                collect(cells);
+                int[] cells = collect(columns);
                 for (int i = 0; row > 0 && i < KINDS * (columns - 1); i += KINDS) {
                     most = Math.max(most, explained(last, cells, i));
                 }
-                int[] done = last;
                 last = cells;
-                cells = done;
             }
             return new ImageChange(Math.sqrt(most), (double) difference / (rows * CELL * columns * CELL));
         }
 
-        private void read(int y, int[] both) {
+        private void read(int y) {
             levels(before.levels(), y * width, first);
             levels(after.levels(), y * width, second);
-            for (int x = 0; x < both.length; x++) {
-                both[x] = first[x] + second[x];
+            int[] row = both[y % 3];
+            for (int x = 0; x < row.length; x++) {
+                row[x] = first[x] + second[x];
             }
         }
 
@@ -120,7 +107,7 @@ record ImageChange(double moved, double mean) {
         }
 
         /** Adds this row of pixels to the sums. */
-        private void sum() {
+        private void sum(int[] above, int[] here, int[] below) {
             // A loop that reads one array at two places is not vectorised.
             System.arraycopy(here, 2, right, 1, width - 2);
             System.arraycopy(here, 0, left, 1, width - 2);
@@ -153,7 +140,8 @@ record ImageChange(double moved, double mean) {
         }
 
         /** Takes the sums of each cell from those of its columns, which begin anew. */
-        private void collect(int[] cells) {
+        private int[] collect(int columns) {
+            int[] cells = new int[KINDS * columns];
             for (int kind = 0; kind < KINDS; kind++) {
                 int[] ofKind = sums[kind];
                 for (int column = 0; column < columns; column++) {
@@ -166,6 +154,7 @@ record ImageChange(double moved, double mean) {
                 }
                 Arrays.fill(ofKind, 0);
             }
+            return cells;
         }
     }
 

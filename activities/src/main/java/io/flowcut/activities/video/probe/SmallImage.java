@@ -4,8 +4,10 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.survey.Grey;
 import java.util.Arrays;
+import org.bytedeco.ffmpeg.avutil.AVFrame;
 
 /**
  * An image at a reduced size: how light it is, and below it at half the size its two differences of colour, blue and red, side
@@ -22,7 +24,7 @@ record SmallImage(int width, int height, byte[] levels) {
     private static final int SHORTEST = 16;
 
     /** The size of the light part for an image of this size. */
-    static FrameSize size(int width, int height) {
+    private static FrameSize size(int width, int height) {
         int wanted = (Math.max(width, height) + LONGEST - 1) / LONGEST;
         int factor = Math.max(1, Math.min(wanted, Math.min(width, height) / SHORTEST));
         return new FrameSize(Math.max(2, width / factor / 2 * 2), Math.max(2, height / factor / 2 * 2));
@@ -32,10 +34,14 @@ record SmallImage(int width, int height, byte[] levels) {
     Grey grey(Orientation orientation) {
         FrameSize stored = new FrameSize(width, height * 2 / 3);
         FrameSize upright = stored.turned(orientation);
-        return new Grey(
-                upright.width(),
-                upright.height(),
-                orientation.apply(Arrays.copyOf(levels, width * stored.height()), stored, 1));
+        byte[] light = Arrays.copyOf(levels, width * stored.height());
+        return new Grey(upright.width(), upright.height(), orientation.apply(light, stored, 1));
+    }
+
+    /** @param stored the size of the video's first frame, not turned */
+    static SmallImage of(AVFrame frame, FrameSize stored, FrameConverter converter) {
+        FrameSize size = size(stored.width(), stored.height());
+        return new SmallImage(size.width(), size.height() * 3 / 2, converter.yuv420(frame, size));
     }
 
     static SmallImage of(RgbImage image) {

@@ -5,16 +5,19 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.ImageDecoder;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.LevelRange;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 
 /** Finds the frames of one channel and slice of a TIFF stack, and the levels that they use. Each channel and slice is a video with a digest of its own. */
-record StackProbe(Storage storage, FileSystem.Entry entry, ProbeCache cache, StepProgress progress) {
+record StackProbe(Storage storage, FileSystem.Entry entry, Clock clock, StepProgress progress) {
     /** The levels are those of so many frames of the whole stack, whatever range is labelled. */
     private static final int SAMPLED = 64;
 
@@ -49,22 +52,13 @@ record StackProbe(Storage storage, FileSystem.Entry entry, ProbeCache cache, Ste
                 read.finished(i + 1);
             }
             String content = decodes ? content() : "";
+            long modified = entry.modified().toEpochMilli();
+            ImageReading reading = levels.reading(/* upright= */ false);
             VideoIndex index = new VideoIndex.Stack(
-                    entry.size(),
-                    entry.modified().toEpochMilli(),
-                    content,
-                    pages,
-                    bands,
-                    levels.reading(/* upright= */ false),
-                    stack.interval(),
-                    stack.pixelSize());
+                    entry.size(), modified, content, pages, bands, reading, stack.interval(), stack.pixelSize());
+            String digest = digest(content, channel, slice);
             return new VideoProber.Result(
-                    digest(content, channel, slice),
-                    stack.size(),
-                    index,
-                    stack.warnings(),
-                    Optional.empty(),
-                    Optional.empty());
+                    digest, stack.size(), index, stack.warnings(), Optional.empty(), Optional.empty());
         }
     }
 
@@ -80,27 +74,23 @@ record StackProbe(Storage storage, FileSystem.Entry entry, ProbeCache cache, Ste
     /** From 1. */
     private int chosen(int number, int count, String what) {
         if (number > count || (number == 0 && count > 1)) {
-            throw FlowCutException.badInput(
-                    entry.location(),
-                    count == 1
-                            ? "has one " + what + " only; leave out --" + what
-                            : "has " + count + " " + what + "s; choose one with --" + what + " 1 to " + count);
+            String several = "has " + count + " " + what + "s; choose one with --" + what + " 1 to " + count;
+            String single = "has one " + what + " only; leave out --" + what;
+            throw FlowCutException.badInput(entry.location(), count == 1 ? single : several);
         }
         return Math.max(1, number);
     }
 
     /** @param channel 0 for colours */
     private static String digest(String content, int channel, int slice) {
-        return new Sha256()
-                .text(content)
-                .text("channel " + channel + ", slice " + slice)
-                .hex();
+        String plane = "channel " + channel + ", slice " + slice;
+        return new Sha256().text(content).text(plane).hex();
     }
 
     private String content() {
-        return cache.digest(
-                entry,
-                () -> Sha256.of(storage.files(), entry.location(), progress.countingBytes("hashed", entry.size())));
+        return ProbeCache.of(storage.artifacts(), clock, List.of(entry), Optional.empty())
+                .digest(() ->
+                        Sha256.of(storage.files(), entry.location(), progress.countingBytes("hashed", entry.size())));
     }
 
     /** The settings with the channel and slice that give a digest; the first ones where none does. */

@@ -11,6 +11,7 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage.Overlay;
 import io.flowcut.workflows.video.LabelledFrames;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -29,10 +30,10 @@ final class Survey {
     private int frames;
 
     /** Takes the next frame, which is stored in this orientation. */
-    void add(SmallImage picture, Orientation orientation) {
-        repeats.add(picture);
-        pauses.add(picture);
-        Grey grey = picture.grey(orientation);
+    void add(SmallImage image, Orientation orientation) {
+        repeats.add(image);
+        pauses.add(image);
+        Grey grey = image.grey(orientation);
         if (bars == null) {
             small = new FrameSize(grey.width(), grey.height());
             bars = new Bars(grey.width(), grey.height());
@@ -46,11 +47,11 @@ final class Survey {
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */
     Optional<Box> withoutBars(Box region) {
+        double across = (double) region.width() / small.width();
+        double down = (double) region.height() / small.height();
         return Objects.requireNonNull(bars)
                 .finish()
-                .map(image -> image.scaled(
-                                (double) region.width() / small.width(), (double) region.height() / small.height())
-                        .moved(region.left(), region.top()))
+                .map(image -> image.scaled(across, down).moved(region.left(), region.top()))
                 .filter(image -> Math.min(image.width(), image.height()) >= FrameSize.SMALLEST);
     }
 
@@ -90,23 +91,15 @@ final class Survey {
                 places.add(labelled.frame(middle));
             }
         }
-        List<Overlay> fixed = overlays.finish(frames, seen.region()).stream()
-                .filter(any -> settings.ignoreOverlays())
-                .map(one -> new Overlay(
-                        one.area(), labelled.frame(one.first()), Math.min(labelled.end(), labelled.frame(one.end()))))
-                .toList();
-        return new Found(
-                places.build().toArray(),
-                new View.Layout(
-                        starts.build().toArray(),
-                        labelled,
-                        seen.width(),
-                        seen.height(),
-                        seen.region(),
-                        seen.ignored(),
-                        fixed),
-                distinct.length,
-                (double) distinct.length / (spans.length - 1),
-                skipped);
+        List<Overlay> fixed = new ArrayList<>();
+        if (settings.ignoreOverlays()) {
+            for (Overlay one : overlays.finish(frames, seen.region())) {
+                int end = Math.min(labelled.end(), labelled.frame(one.end()));
+                fixed.add(new Overlay(one.area(), labelled.frame(one.first()), end));
+            }
+        }
+        View.Layout layout = seen.with(starts.build().toArray(), fixed);
+        double stride = (double) distinct.length / (spans.length - 1);
+        return new Found(places.build().toArray(), layout, distinct.length, stride, skipped);
     }
 }

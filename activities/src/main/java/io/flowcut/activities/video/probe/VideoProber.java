@@ -1,7 +1,6 @@
 package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
@@ -13,7 +12,6 @@ import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -33,32 +31,17 @@ import org.slf4j.LoggerFactory;
  * Finds the number, size and digest of the frames of a video, the index that they are found by, and its {@code View}. A video
  * that was probed before and did not change since is answered from the store. Thread-safe.
  */
-public final class VideoProber {
+public record VideoProber(Storage storage, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(VideoProber.class);
 
-    private static final int SMALLEST_USEFUL = 64;
-
-    private final Storage storage;
-    private final ArtifactStore store;
-    private final ProbeCache cache;
-
-    /** @param storage where the videos lie; takes the index */
     public VideoProber(Storage storage) {
         this(storage, Clock.systemUTC());
-    }
-
-    public VideoProber(Storage storage, Clock clock) {
-        this.storage = storage;
-        this.store = storage.artifacts();
-        this.cache = new ProbeCache(store, clock);
     }
 
     /**
      * What a probe found out, apart from where the indices lie.
      *
-     * @param digest SHA-256 over the video
      * @param viewDigest stands for its view; null where that is the video as it is
-     * @param warnings oddities that the user should know of
      */
     record Probed(
             String digest,
@@ -71,19 +54,11 @@ public final class VideoProber {
             Footage footage) {
 
         VideoInfo info(VideoSource source, ArtifactRef index, Optional<ArtifactRef> view) {
+            var distinct = Optional.ofNullable(viewDigest)
+                    .map(name -> new VideoInfo.Distinct(name, viewFrames, view.orElseThrow()));
+            var detected = Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height)));
             return new VideoInfo(
-                    source,
-                    digest,
-                    frames,
-                    width,
-                    height,
-                    index,
-                    warnings,
-                    Optional.ofNullable(viewDigest)
-                            .map(name -> new VideoInfo.Distinct(name, viewFrames, view.orElseThrow())),
-                    Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height))),
-                    0,
-                    List.of());
+                    source, digest, frames, width, height, index, warnings, distinct, detected, 0, List.of());
         }
     }
 
@@ -100,11 +75,7 @@ public final class VideoProber {
             Optional<ToneMap> hdr,
             Optional<Survey> survey) {}
 
-    /**
-     * What would be labelled of a video.
-     *
-     * @param rate labelled frames a second
-     */
+    /** What would be labelled of a video, and how many of these frames there are in a second. */
     public record Length(LabelledFrames labelled, double rate) {}
 
     /** Like {@link #probe(VideoSource, StepProgress)} without progress. */
@@ -113,8 +84,6 @@ public final class VideoProber {
     }
 
     /**
-     * Probes a video.
-     *
      * @param progress is told the frames that were read, and the megabytes while a file is fetched or hashed; what it throws ends the probe
      * @throws FlowCutException of type BadInput that names the file: nothing there, no frames, a frame that is empty,
      *     truncated, damaged, too small or too large, a folder with frames of several sizes, a range or region that it does not have
@@ -122,21 +91,17 @@ public final class VideoProber {
     public VideoInfo probe(VideoSource source, StepProgress progress) {
         FileSystem.Entry entry = entry(source);
         List<FileSystem.Entry> files = entry.folder() ? frames(source, entry.location()) : List.of(entry);
-        ProbeCache.State state = cache.state(files, source.choice());
-        Optional<VideoInfo> known = cache.find(state, source);
+        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, files, source.choice());
+        Optional<VideoInfo> known = cache.find(source);
         if (known.isPresent()) {
             return known.get();
         }
-        Selection selection = new Selection(source, store);
+        Selection selection = new Selection(source, storage.artifacts());
         boolean whole = !source.settings().restricts();
-        Function<Result, VideoInfo> finish = result -> {
-            ViewFinder.Found found = new ViewFinder(storage, source, result, progress).process();
-            cache.remember(state, found.probed(), found.index(), found.view());
-            return found.probed().info(source, found.index(), found.view());
-        };
-        StackProbe stack = new StackProbe(storage, entry, cache, progress);
+        ViewFinder views = new ViewFinder(storage, selection, cache, progress);
+        StackProbe stack = new StackProbe(storage, entry, clock, progress);
         if (stack.applies()) {
-            return finish.apply(stack.probe(source.settings(), /* decodes= */ true));
+            return views.process(stack.probe(source.settings(), /* decodes= */ true));
         }
         Function<FileProbe.Effort, Result> read = effort -> entry.folder()
                 ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, progress)
@@ -144,48 +109,42 @@ public final class VideoProber {
         if (!whole) {
             Result listed = read.apply(FileProbe.Effort.LIST);
             // A wrong choice is refused here, and not taken for damage below.
-            FrameSize size = listed.size();
-            selection.layout(
-                    selection.frames(listed.index().frames(), listed.index().seconds()),
-                    size,
-                    new Box(0, 0, size.width(), size.height()));
+            selection.layout(selection.frames(listed.index()), listed.size());
             try {
-                return finish.apply(listed);
+                return views.process(listed);
             } catch (FlowCutException e) {
                 e.rethrowUnless(ErrorType.BAD_INPUT);
                 LOG.info("{}; all frames are decoded to find those that are whole", e.getMessage());
             }
         }
-        return finish.apply(read.apply(FileProbe.Effort.DECODE));
+        return views.process(read.apply(FileProbe.Effort.DECODE));
     }
 
-    /**
-     * Counts the frames to label, as a rule without decoding them.
-     *
-     * @throws FlowCutException of type BadInput as {@link #probe} does
-     */
+    /** Counts the frames to label, as a rule without decoding them. It fails as {@link #probe} does. */
     public Length length(VideoSource source) {
         FileSystem.Entry entry = entry(source);
-        Selection selection = new Selection(source, store);
-        StackProbe stack = new StackProbe(storage, entry, cache, frames -> {});
-        VideoIndex index = entry.folder()
-                ? new VideoIndex.Folder(
-                        frames(source, entry.location()).stream()
-                                .map(frame ->
-                                        new VideoIndex.Frame(frame.location().name(), ""))
-                                .toList(),
-                        null)
-                : (stack.applies()
-                                ? stack.probe(source.settings(), /* decodes= */ false)
-                                : new FileProbe(storage, entry, selection, frames -> {}).probe(FileProbe.Effort.COUNT))
-                        .index();
-        LabelledFrames labelled = selection.frames(index.frames(), index.seconds());
+        Selection selection = new Selection(source, storage.artifacts());
+        StackProbe stack = new StackProbe(storage, entry, clock, frames -> {});
+        VideoIndex index;
+        if (entry.folder()) {
+            List<VideoIndex.Frame> unread = frames(source, entry.location()).stream()
+                    .map(file -> new VideoIndex.Frame(file.location().name(), ""))
+                    .toList();
+            index = new VideoIndex.Folder(unread, null);
+        } else if (stack.applies()) {
+            index = stack.probe(source.settings(), /* decodes= */ false).index();
+        } else {
+            index = new FileProbe(storage, entry, selection, frames -> {})
+                    .probe(FileProbe.Effort.COUNT)
+                    .index();
+        }
+        LabelledFrames labelled = selection.frames(index);
         return new Length(labelled, Selection.rate(labelled, index.seconds()));
     }
 
     /** A video that was labelled under a digest. Of a stack, that tells the channel and the slice, so that outputs and datasets need not. */
     public VideoSource asLabelled(VideoSource source, String digest) {
-        StackProbe stack = new StackProbe(storage, entry(source), cache, frames -> {});
+        StackProbe stack = new StackProbe(storage, entry(source), clock, frames -> {});
         return stack.applies()
                 ? source.with(stack.giving(digest, source.settings())).asStack()
                 : source;
@@ -205,10 +164,10 @@ public final class VideoProber {
     private List<FileSystem.Entry> frames(VideoSource source, Location folder) {
         Map<String, FileSystem.Entry> found = new HashMap<>();
         storage.files().list(folder, entry -> found.put(entry.location().name(), entry));
-        List<String> names = source.frameList()
-                .map(list -> List.of(StoredJson.read(store, list, String[].class)))
-                .orElseGet(() -> FolderListing.of(storage.files(), folder, found.values())
-                        .frames(storage.files(), folder));
+        List<String> names = source.frameList().isPresent()
+                ? List.of(
+                        StoredJson.read(storage.artifacts(), source.frameList().get(), String[].class))
+                : FolderListing.of(storage.files(), folder, found.values()).frames(storage.files(), folder);
         if (names.isEmpty()) {
             throw FlowCutException.badInput(folder, "no frames in this folder; looked for jpg, png, tif, bmp and webp");
         }
@@ -228,22 +187,5 @@ public final class VideoProber {
             frames.add(frame);
         }
         return frames;
-    }
-
-    /**
-     * What the user should know of a number of frames and their size.
-     *
-     * @param distinct number of frames that are worked on
-     */
-    static List<String> warnings(int frames, int distinct, int width, int height) {
-        List<String> warnings = new ArrayList<>();
-        if (distinct == 1) {
-            warnings.add((frames == 1 ? "one frame only" : "nothing moves in all " + frames + " frames")
-                    + ": there is no flow, masks follow the image alone");
-        }
-        if (Math.min(width, height) < SMALLEST_USEFUL) {
-            warnings.add(width + "x" + height + " is small; masks will be coarse");
-        }
-        return warnings;
     }
 }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.video.survey;
 
 import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -157,7 +158,7 @@ public final class Bars {
     }
 
     private static double mean(double[] values, int first, int end) {
-        return IntStream.range(first, end).mapToDouble(i -> values[i]).average().orElse(0);
+        return Arrays.stream(values, first, end).average().orElse(0);
     }
 
     private static double[] reversed(double[] values) {

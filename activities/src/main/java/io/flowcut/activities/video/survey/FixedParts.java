@@ -1,11 +1,13 @@
 package io.flowcut.activities.video.survey;
 
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_core;
@@ -102,37 +104,27 @@ final class FixedParts {
 
     List<Part> parts() {
         List<Part> parts = lettering();
-        List<Part> lettering = List.copyOf(parts);
+        List<Box> texts = parts.stream().filter(Part::sure).map(Part::area).toList();
         // Compression roughens the rim of one panel, and another is hardly darker than the scene beside it.
-        for (Box panel : Stream.concat(panels(2 * NOISE).stream(), panels(NOISE / 2).stream())
-                .toList()) {
-            parts.add(new Part(
-                    panel,
-                    lettering.stream()
-                            .anyMatch(text -> text.sure()
-                                    && 2 * text.area().within(panel).area()
-                                            > text.area().area())));
+        for (int roughness : new int[] {2 * NOISE, NOISE / 2}) {
+            for (Box panel : panels(roughness)) {
+                boolean hasText =
+                        texts.stream().anyMatch(text -> 2 * text.within(panel).area() > text.area());
+                parts.add(new Part(panel, hasText));
+            }
         }
         return parts;
     }
 
     private List<Part> lettering() {
-        byte[] joined = new byte[width * height];
-        for (int i = 0; i < joined.length; i++) {
+        BinaryMask joined = BinaryMask.empty(width, height);
+        for (int i = 0; i < across.length; i++) {
             if (across[i] || down[i]) {
-                Box near = new Box(
-                                i % width - JOINED_ACROSS,
-                                i / width - JOINED_DOWN,
-                                2 * JOINED_ACROSS + 1,
-                                2 * JOINED_DOWN + 1)
-                        .within(new Box(0, 0, width, height));
-                for (int y = near.top(); y < near.bottom(); y++) {
-                    Arrays.fill(joined, y * width + near.left(), y * width + near.right(), (byte) 1);
-                }
+                View.paint(new Box(i % width, i / width, 1, 1).grown(JOINED_ACROSS, JOINED_DOWN), joined, 1);
             }
         }
         List<Part> parts = new ArrayList<>();
-        for (Box area : components(joined, new int[joined.length])) {
+        for (Box area : components(joined.pixels(), new int[width * height])) {
             int edges = count(area, i -> across[i] || down[i]);
             int rarer = Math.min(count(area, i -> across[i]), count(area, i -> down[i]));
             if (area.height() <= height / 3
@@ -161,14 +153,12 @@ final class FixedParts {
 
     /** The share of strong edges in the frame that has the fewest. */
     private double leastContrast(Box area) {
-        return frames.stream()
-                        .mapToInt(frame -> count(
-                                area,
-                                i -> Math.abs(frame.at(i % width + 1, i / width) - frame.at(i % width - 1, i / width))
-                                        > 2 * EDGE))
-                        .min()
-                        .orElseThrow()
-                / (double) area.area();
+        int fewest = Integer.MAX_VALUE;
+        for (Grey frame : frames) {
+            IntPredicate strong = i -> Math.abs(frame.across(i % width, i / width)) > 2 * EDGE;
+            fewest = Math.min(fewest, count(area, strong));
+        }
+        return fewest / (double) area.area();
     }
 
     /** @param roughness the steepest gradient within a panel */
@@ -176,10 +166,9 @@ final class FixedParts {
         Grey first = frames.get(0);
         byte[] plain = new byte[width * height];
         for (int i = width; i < plain.length - width; i++) {
-            plain[i] = (byte)
-                    (constant[i] && Math.abs(gradient(first, i, 1)) + Math.abs(gradient(first, i, width)) <= roughness
-                            ? 1
-                            : 0);
+            boolean smooth =
+                    constant[i] && Math.abs(gradient(first, i, 1)) + Math.abs(gradient(first, i, width)) <= roughness;
+            plain[i] = (byte) (smooth ? 1 : 0);
         }
         int[] labels = new int[plain.length];
         List<Box> found = components(plain, labels);
@@ -200,8 +189,7 @@ final class FixedParts {
     }
 
     private Box grown(Box area, int by) {
-        return Box.between(area.left() - by, area.top() - by, area.right() + by, area.bottom() + by)
-                .within(new Box(0, 0, width, height));
+        return area.grown(by, by).within(new Box(0, 0, width, height));
     }
 
     private int count(Box area, IntPredicate counted) {
@@ -216,7 +204,7 @@ final class FixedParts {
 
     /** The boxes of the connected regions of a mask; {@code labels} gets their numbers, from 1. */
     private List<Box> components(byte[] mask, int[] labels) {
-        try (Mat inside = new Grey(width, height, mask).mat();
+        try (Mat inside = PlaneFilter.mat(mask, width, height, 1);
                 Mat numbered = new Mat();
                 Mat statistics = new Mat();
                 Mat centres = new Mat()) {
@@ -250,12 +238,10 @@ final class FixedParts {
         try (DISOpticalFlow estimator = DISOpticalFlow.create(DISOpticalFlow.PRESET_FAST)) {
             estimator.setFinestScale(1);
             for (int third = 0; third < 3; third++) {
-                try (Mat from = frames.get(third * last / 3)
-                                .resized(columns, rows)
-                                .mat();
-                        Mat to = frames.get((third + 1) * last / 3)
-                                .resized(columns, rows)
-                                .mat();
+                Grey before = frames.get(third * last / 3).resized(columns, rows);
+                Grey after = frames.get((third + 1) * last / 3).resized(columns, rows);
+                try (Mat from = before.mat();
+                        Mat to = after.mat();
                         Mat flow = new Mat()) {
                     estimator.calc(from, to, flow);
                     new FloatPointer(flow.data()).get(step);
@@ -271,12 +257,9 @@ final class FixedParts {
         for (int y = 0; y < rows; y++) {
             for (int x = 0; x < columns; x++) {
                 Box pixel = grown(new Box(x * width / columns, y * height / rows, 1, 1), width / 32);
-                if (Math.abs(first.at(x + 1, y) - first.at(x - 1, y))
-                                        + Math.abs(first.at(x, y + 1) - first.at(x, y - 1))
-                                > NOISE
+                if (Math.abs(first.across(x, y)) + Math.abs(first.down(x, y)) > NOISE
                         && parts.stream()
-                                .noneMatch(part ->
-                                        part.sure() && part.area().within(pixel).area() > 0)) {
+                                .noneMatch(part -> part.sure() && part.area().meets(pixel))) {
                     int i = 2 * (y * columns + x);
                     textured++;
                     moving[y * BLOCKS / rows * BLOCKS + x * BLOCKS / columns] +=

@@ -1,7 +1,7 @@
 package io.flowcut.activities.video.survey;
 
 import io.flowcut.activities.image.FrameSize;
-import org.bytedeco.opencv.global.opencv_core;
+import io.flowcut.activities.image.PlaneFilter;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Size;
@@ -18,6 +18,15 @@ public record Grey(int width, int height, byte[] levels) {
         return levels[Math.max(0, Math.min(height - 1, y)) * width + Math.max(0, Math.min(width - 1, x))] & 0xff;
     }
 
+    /** The difference between the neighbours of a pixel, from left to right. */
+    int across(int x, int y) {
+        return at(x + 1, y) - at(x - 1, y);
+    }
+
+    int down(int x, int y) {
+        return at(x, y + 1) - at(x, y - 1);
+    }
+
     /** The frame, reduced where its longer side has more pixels than these. */
     Grey within(int longest) {
         FrameSize size = new FrameSize(width, height).within(longest);
@@ -29,16 +38,12 @@ public record Grey(int width, int height, byte[] levels) {
                 Mat resized = new Mat();
                 Size size = new Size(newWidth, newHeight)) {
             opencv_imgproc.resize(full, resized, size, 0, 0, opencv_imgproc.INTER_AREA);
-            byte[] pixels = new byte[newWidth * newHeight];
-            resized.data().get(pixels);
-            return new Grey(newWidth, newHeight, pixels);
+            return new Grey(newWidth, newHeight, PlaneFilter.bytes(resized));
         }
     }
 
     /** A copy for OpenCV; the caller closes it. */
     Mat mat() {
-        Mat mat = new Mat(height, width, opencv_core.CV_8U);
-        mat.data().put(levels, 0, width * height);
-        return mat;
+        return PlaneFilter.mat(levels, width, height, 1);
     }
 }

@@ -62,9 +62,8 @@ public final class Pace {
                 for (int y = top; y < top + CELL; y++) {
                     for (int x = left; x < left + CELL; x++) {
                         int difference = after.at(x, y) - before.at(x, y);
-                        int across =
-                                before.at(x + 1, y) + after.at(x + 1, y) - before.at(x - 1, y) - after.at(x - 1, y);
-                        int down = before.at(x, y + 1) + after.at(x, y + 1) - before.at(x, y - 1) - after.at(x, y - 1);
+                        int across = before.across(x, y) + after.across(x, y);
+                        int down = before.down(x, y) + after.down(x, y);
                         change += difference * difference;
                         gradient += across * across + down * down;
                     }

@@ -105,13 +105,14 @@ class ScratchTest {
         Scratch scratch = open(100);
         Location file = Location.of(Files.writeString(folder.resolve("file"), "content"));
         DiskFiles files = DiskFiles.FAST;
-        Scratch.Copy copy = scratch.fetch(files, file, bytes -> {}).orElseThrow();
-        assertThat(copy.path()).hasContent("content");
-        Files.writeString(copy.path(), "damaged");
-        assertThat(open(100).local(files, file, copy.sha256())).contains(copy.path());
-        assertThat(copy.path()).hasContent("content");
+        Path copy = scratch.fetch(files, file, bytes -> {}).orElseThrow();
+        String sha256 = Sha256.of("content");
+        assertThat(copy).hasContent("content");
+        Files.writeString(copy, "damaged");
+        assertThat(open(100).local(files, file, sha256)).contains(copy);
+        assertThat(copy).hasContent("content");
         Files.writeString(folder.resolve("file"), "another");
-        assertThat(scratch.local(files, file, copy.sha256())).contains(copy.path());
+        assertThat(scratch.local(files, file, sha256)).contains(copy);
         assertThat(scratch.local(files, file, "0".repeat(64))).isEmpty();
     }
 

@@ -10,6 +10,7 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
@@ -64,7 +65,7 @@ class CodecsTest {
         try (Storage usual = storage();
                 Storage extended = storage("asv1")) {
             VideoSource source = new InputResolver(usual, FootageConfig.DEFAULT)
-                    .resolve(List.of(folder.resolve("capture.dat").toString()))
+                    .resolve(List.of(folder.resolve("capture.dat").toString()), new KnownVideos(), soFar -> {})
                     .get(0);
             badInput(() -> new VideoProber(usual).probe(source), "capture.dat", "storage.extraCodecs=asv1");
 

@@ -84,7 +84,7 @@ class FolderScanTest {
 
     private List<String> ids() {
         return new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT)
-                .resolve(List.of(folder.toString())).stream()
+                .resolve(List.of(folder.toString()), new KnownVideos(), soFar -> {}).stream()
                         .map(VideoSource::videoId)
                         .toList();
     }

@@ -38,7 +38,8 @@ class InputResolverTest {
     void aVideoFileIsOneVideoWhateverItsEndingsCase() throws IOException {
         file("Some Clip.v2.MP4");
         assertThat(ids("Some Clip.v2.MP4")).containsExactly("Some_Clip.v2");
-        assertThat(resolver.resolve(List.of(uri("Some Clip.v2.MP4")))).hasSize(1);
+        assertThat(resolver.resolve(List.of(uri("Some Clip.v2.MP4")), new KnownVideos(), soFar -> {}))
+                .hasSize(1);
     }
 
     @Test
@@ -72,8 +73,12 @@ class InputResolverTest {
     @Test
     void severalInputsKeepTheirOrderAndGetUniqueIds() throws IOException {
         frames("b/clip/0.jpg", "a/clip/0.jpg");
-        List<VideoSource> sources = resolver.resolve(List.of(
-                root.resolve("b/clip").toString(), root.resolve("a/clip").toString()));
+        List<VideoSource> sources = resolver.resolve(
+                List.of(
+                        root.resolve("b/clip").toString(),
+                        root.resolve("a/clip").toString()),
+                new KnownVideos(),
+                found -> {});
         assertThat(sources.stream().map(VideoSource::videoId)).containsExactly("b_clip", "a_clip");
     }
 
@@ -103,16 +108,22 @@ class InputResolverTest {
         badInput(() -> resolve("one.png"), "single image");
         badInput(() -> resolve("mixed"), "mixed", "0.jpg", "clip.mp4");
         badInput(() -> resolve("nested"), "nested", "more");
-        badInput(() -> resolver.resolve(List.of("s3:/clip.mp4")), "s3:/clip.mp4", "s3://bucket/prefix");
         badInput(
-                () -> resolver.resolve(List.of("https://me:secret@host/clip.mp4?X-Amz-Signature=f00")),
+                () -> resolver.resolve(List.of("s3:/clip.mp4"), new KnownVideos(), soFar -> {}),
+                "s3:/clip.mp4",
+                "s3://bucket/prefix");
+        badInput(
+                () -> resolver.resolve(
+                        List.of("https://me:secret@host/clip.mp4?X-Amz-Signature=f00"), new KnownVideos(), soFar -> {}),
                 "only local paths",
                 "https://...@host/clip.mp4?...");
-        badInput(() -> resolver.resolve(List.of("http://host/clip.mp4")), "only local paths");
-        badInput(() -> resolver.resolve(List.of("file://host/clip%zz")), "not a path");
-        badInput(() -> resolver.resolve(List.of("a\0b")), "not a path");
-        badInput(() -> resolver.resolve(List.of("")), "empty path");
-        badInput(() -> resolver.resolve(List.of()), "none given");
+        badInput(
+                () -> resolver.resolve(List.of("http://host/clip.mp4"), new KnownVideos(), soFar -> {}),
+                "only local paths");
+        badInput(() -> resolver.resolve(List.of("file://host/clip%zz"), new KnownVideos(), soFar -> {}), "not a path");
+        badInput(() -> resolver.resolve(List.of("a\0b"), new KnownVideos(), soFar -> {}), "not a path");
+        badInput(() -> resolver.resolve(List.of(""), new KnownVideos(), soFar -> {}), "empty path");
+        badInput(() -> resolver.resolve(List.of(), new KnownVideos(), soFar -> {}), "none given");
     }
 
     @Test
@@ -274,7 +285,7 @@ class InputResolverTest {
     }
 
     private List<VideoSource> resolve(String input) {
-        return resolver.resolve(List.of(root.resolve(input).toString()));
+        return resolver.resolve(List.of(root.resolve(input).toString()), new KnownVideos(), soFar -> {});
     }
 
     private List<String> ids(String input) {

@@ -68,7 +68,7 @@ class ManifestFuzzTest {
         Path manifest = Files.write(folder.resolve("fuzz.jsonl"), content);
         try {
             assertThat(new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT)
-                            .resolve(List.of(manifest.toString())))
+                            .resolve(List.of(manifest.toString()), new KnownVideos(), soFar -> {}))
                     .isNotEmpty();
         } catch (FlowCutException e) {
             assertThat(e.type()).isEqualTo(ErrorType.BAD_INPUT);

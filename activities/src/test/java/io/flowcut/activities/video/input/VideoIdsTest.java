@@ -6,7 +6,6 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.video.input.VideoIds.Found;
-import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,16 +27,17 @@ class VideoIdsTest {
     /** The ids of videos below a folder, in an output folder that remembers those of earlier calls. */
     private List<String> label(String input, String... paths) {
         KnownVideos known = KnownVideos.read(files, Location.of(output)).orElseGet(KnownVideos::new);
-        List<VideoSource> videos = VideoIds.assign(found(input, paths), known);
-        videos.forEach(video -> known.put(video.videoId(), video.uri()));
+        List<Found> videos = found(input, paths);
+        List<String> ids = new VideoIds(videos, known).assign();
+        for (int i = 0; i < ids.size(); i++) {
+            known.put(ids.get(i), videos.get(i).uri());
+        }
         known.write(files, Location.of(output));
-        return videos.stream().map(VideoSource::videoId).toList();
+        return ids;
     }
 
     private static List<String> fresh(String input, String... paths) {
-        return VideoIds.assign(found(input, paths), new KnownVideos()).stream()
-                .map(VideoSource::videoId)
-                .toList();
+        return new VideoIds(found(input, paths), new KnownVideos()).assign();
     }
 
     private static List<Found> found(String input, String... paths) {
@@ -100,9 +100,7 @@ class VideoIdsTest {
     void anIdThatTheUserChoseWinsAndAVideoNamedTwiceHasTwo() {
         List<Found> videos = new ArrayList<>(found("/v", "a.mp4", "b.mp4", "b.mp4"));
         videos.add(new Found("a", "file:///other.mp4", 1, true, Optional.empty(), Optional.empty(), Optional.empty()));
-        assertThat(VideoIds.assign(videos, new KnownVideos()))
-                .extracting(VideoSource::videoId)
-                .containsExactly("v_a", "b", "b-2", "a");
+        assertThat(new VideoIds(videos, new KnownVideos()).assign()).containsExactly("v_a", "b", "b-2", "a");
     }
 
     /** As cameras call them; each new one must not be compared with all before. */

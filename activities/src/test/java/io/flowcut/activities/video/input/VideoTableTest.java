@@ -34,7 +34,7 @@ class VideoTableTest {
     private List<VideoSource> resolve(String name, String text, Charset charset) throws IOException {
         Path list = Files.writeString(root.resolve(name), text, charset);
         return new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT)
-                .resolve(List.of(list.toString()));
+                .resolve(List.of(list.toString()), new KnownVideos(), soFar -> {});
     }
 
     private List<VideoSource> resolve(String text) throws IOException {

@@ -20,6 +20,7 @@ import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
@@ -98,7 +99,7 @@ class FootageTest {
                         .replace('\'', '"'));
         return new VideoProber(storage)
                 .probe(new InputResolver(storage, FootageConfig.DEFAULT)
-                        .resolve(List.of(manifest.toString()))
+                        .resolve(List.of(manifest.toString()), new KnownVideos(), soFar -> {})
                         .get(0));
     }
 

@@ -25,7 +25,7 @@ class FrameSamplerTest {
     }
 
     private static LabelledFrames sample(double[] times, double fps) {
-        return new FrameSampler(0, times.length, frame -> times[frame], fps).process();
+        return new FrameSampler(new LabelledFrames(0, times.length, 1), frame -> times[frame], fps).process();
     }
 
     @Test
