@@ -18,7 +18,6 @@ import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.prompts.ViewPrompts.Prompt;
-import io.flowcut.activities.segment.DetectionMasksStep;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
@@ -182,7 +181,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
                     Rle mask = view.inWhole(masks[i].resized(video.width(), video.height()), frame);
                     int id = Identity.isGiven(identity) ? identity.number() : ++last;
                     TrackClass named = category == null ? null : new TrackClass(category, null);
-                    sheet.add(id, named, new TrackMask(prompts.wholeFrame(frame), mask, DetectionMasksStep.GIVEN_BOX));
+                    sheet.add(id, named, new TrackMask(prompts.wholeFrame(frame), mask, KeyFrameSegmenter.GIVEN_BOX));
                 }
             }
         }

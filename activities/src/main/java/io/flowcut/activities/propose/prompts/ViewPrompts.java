@@ -4,7 +4,7 @@ import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.segment.DetectionMasksStep;
+import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.sam.Click;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.video.Box;
@@ -106,7 +106,7 @@ final class ViewPrompts {
                 }
             }
             Rle mask = view.inView(given.pixels()).resized(worked.width(), worked.height());
-            double score = exact ? 1 : own ? DetectionMasksStep.GIVEN_BOX : ROUGH_BOX;
+            double score = exact ? 1 : own ? KeyFrameSegmenter.GIVEN_BOX : ROUGH_BOX;
             Identity identity =
                     given.id() > 0 ? Identity.given(given.id()) : new Identity(frame, all.size(), /* whole= */ true);
             FrameObject object =
