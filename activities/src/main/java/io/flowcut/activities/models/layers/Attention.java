@@ -9,7 +9,6 @@ import ai.djl.ndarray.types.Shape;
  * line for PyTorch makes the call.
  */
 public final class Attention {
-    private static final TorchFunction ATTENTION = new TorchFunction("attention");
 
     /** Comparisons up to which holding them all in bfloat16 is faster; PyTorch's own attention gains nothing by that type. */
     private static final long MOST_HELD = 1 << 22;
@@ -21,14 +20,14 @@ public final class Attention {
         long comparisons =
                 queries.size() / queries.getShape().tail() * keys.getShape().get(2);
         if (pass.usesBfloat16() && comparisons <= MOST_HELD) {
-            return Bfloat16.attention(queries, keys, values);
+            return TorchFunction.BFLOAT16_ATTENTION.apply(queries, keys, values);
         }
         return attend(queries, keys, values);
     }
 
     /** Queries (B, N, Q, D), keys and values (B, N, K, D) to (B, N, Q, D). PyTorch holds all comparisons of fewer dimensions. */
     public static NDArray attend(NDArray queries, NDArray keys, NDArray values) {
-        return ATTENTION.apply(queries, keys, values);
+        return TorchFunction.ATTENTION.apply(queries, keys, values);
     }
 
     /** Self-attention with several heads: three times (B, N, C), which are projected already, to the same. */

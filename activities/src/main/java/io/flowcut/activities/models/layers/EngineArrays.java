@@ -5,7 +5,8 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.index.NDIndex;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
-import java.nio.ByteBuffer;
+import java.nio.Buffer;
+import java.nio.FloatBuffer;
 
 /**
  * Arrays in the engine's own memory. DJL's PyTorch engine computes on the Java buffer that an array is made from, whose
@@ -59,21 +60,19 @@ public final class EngineArrays {
         return cast;
     }
 
-    /** Copies a direct buffer of FLOAT32 into an array, which keeps its memory. */
-    static void set(NDArray array, ByteBuffer values) {
-        try (NDArray shared = array.getManager().create(values, array.getShape(), DataType.FLOAT32)) {
-            array.set(new NDIndex("..."), shared);
-        }
-    }
-
-    /** Copies numbers into an array of their shape, without gradients. */
-    public static void set(NDArray array, Tensor values) {
+    /** Copies floats into an array of their shape, without gradients. The array keeps its memory. */
+    static void set(NDArray array, Buffer values) {
         Pass.withoutGradients(() -> {
-            try (NDArray shared = array.getManager().create(values.values(), array.getShape())) {
+            try (NDArray shared = array.getManager().create(values, array.getShape(), DataType.FLOAT32)) {
                 array.set(new NDIndex("..."), shared);
             }
             return array;
         });
+    }
+
+    /** The same from a tensor. */
+    public static void set(NDArray array, Tensor values) {
+        set(array, FloatBuffer.wrap(values.values()));
     }
 
     /** A copy of an array of FLOAT32. */

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** The layers that the parts of the network are made of. */
 public final class Layers {
+    /** What normalisations add to the variance. */
+    private static final double EPSILON = 1e-5;
+
     private Layers() {}
 
     /** A linear map of the last axis with a bias: (..., in) to (..., out). */
@@ -47,7 +50,7 @@ public final class Layers {
          */
         public NDArray applyToMany(Pass pass, NDArray input) {
             if (pass.usesBfloat16()) {
-                return Bfloat16.linear(input, pass.weight(weight), pass.weight(bias));
+                return TorchFunction.BFLOAT16_LINEAR.apply(input, pass.weight(weight), pass.weight(bias));
             }
             Shape shape = input.getShape();
             long in = shape.tail();
@@ -83,18 +86,11 @@ public final class Layers {
         }
 
         public Value export(Value input) {
-            return input.apply(
-                    "Conv",
-                    Map.of(
-                            "strides",
-                            stride.getShape(),
-                            "dilations",
-                            dilation.getShape(),
-                            "pads",
-                            padding.addAll(padding).getShape()),
-                    Stream.concat(Stream.of(weight), bias.stream())
-                            .map(input.graph()::constant)
-                            .toArray(Value[]::new));
+            long[] pads = padding.addAll(padding).getShape();
+            Map<String, Object> attributes =
+                    Map.of("strides", stride.getShape(), "dilations", dilation.getShape(), "pads", pads);
+            Stream<Value> constants = weights().values().stream().map(input.graph()::constant);
+            return input.apply("Conv", attributes, constants.toArray(Value[]::new));
         }
 
         public NDArray apply(Pass pass, NDArray input) {
@@ -106,7 +102,6 @@ public final class Layers {
 
     /** Mean 0 and variance 1 over the last axis, then scaled and shifted (Ba et al. 2016); the output is FLOAT32. */
     public static final class LayerNormalization extends Layer {
-        private static final double EPSILON = 1e-5;
 
         private final Parameter weight;
         private final Parameter bias;
@@ -147,17 +142,14 @@ public final class Layers {
      * It does not depend on the batch. DJL has none; it is a layer normalisation in which each group is a row.
      */
     public static final class GroupNormalization extends Normalization {
-        private static final float EPSILON = 1e-5f;
 
         private final Parameter weight;
         private final Parameter bias;
-        private final int channels;
         private final int groups;
 
         public GroupNormalization(int channels, int groups) {
             this.weight = weight("weight", Start.constant(1), channels);
             this.bias = weight("bias", Start.constant(0), channels);
-            this.channels = channels;
             this.groups = groups;
         }
 
@@ -168,40 +160,38 @@ public final class Layers {
             Shape group = new Shape(shape.size() / rows);
             NDArray exact = Pass.exact(input).reshape(rows, group.size());
             NDManager manager = exact.getManager();
-            NDArray normal = LayerNorm.layerNorm(exact, group, manager.ones(group), manager.zeros(group), EPSILON)
+            NDArray normal = LayerNorm.layerNorm(
+                            exact, group, manager.ones(group), manager.zeros(group), (float) EPSILON)
                     .singletonOrThrow();
-            NDArray scale = pass.exact(weight).reshape(1, channels, 1, 1);
-            NDArray shift = pass.exact(bias).reshape(1, channels, 1, 1);
+            NDArray scale = pass.exact(weight).reshape(1, -1, 1, 1);
+            NDArray shift = pass.exact(bias).reshape(1, -1, 1, 1);
             return pass.compute(normal.reshape(shape).mul(scale).add(shift));
         }
     }
 
     /** The batch normalisation that a backbone was trained with, as a fixed scale and shift per channel. */
     public static final class FrozenNormalization extends Normalization {
-        private static final double EPSILON = 1e-5;
 
         private final Parameter weight;
         private final Parameter bias;
         private final Parameter mean;
         private final Parameter variance;
-        private final int channels;
 
         public FrozenNormalization(int channels) {
             weight = fixed("weight", 1, channels);
             bias = fixed("bias", 0, channels);
             mean = fixed("running_mean", 0, channels);
             variance = fixed("running_var", 1, channels);
-            this.channels = channels;
         }
 
         @Override
         public NDArray apply(Pass pass, NDArray input) {
-            NDArray scale =
-                    pass.exact(weight).div(pass.exact(variance).add(EPSILON).sqrt());
+            NDArray deviation = pass.exact(variance).add(EPSILON).sqrt();
+            NDArray scale = pass.exact(weight).div(deviation);
             NDArray shift = pass.exact(bias).sub(pass.exact(mean).mul(scale));
             return pass.compute(input)
-                    .mul(pass.compute(scale.reshape(1, channels, 1, 1)))
-                    .add(pass.compute(shift.reshape(1, channels, 1, 1)));
+                    .mul(pass.compute(scale.reshape(1, -1, 1, 1)))
+                    .add(pass.compute(shift.reshape(1, -1, 1, 1)));
         }
     }
 

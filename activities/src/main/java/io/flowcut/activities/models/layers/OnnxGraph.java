@@ -10,12 +10,12 @@ import ai.onnx.proto.OnnxMl.TensorProto;
 import ai.onnx.proto.OnnxMl.TensorShapeProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -158,7 +158,7 @@ public final class OnnxGraph {
         try (OutputStream out = Files.newOutputStream(file)) {
             model().writeTo(out);
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be written", e);
+            throw FlowCutException.storage(file, "cannot be written", e);
         }
     }
 
@@ -175,8 +175,7 @@ public final class OnnxGraph {
         } else if (value instanceof Integer number) {
             attribute.setType(AttributeType.INT).setI(number);
         } else {
-            byte[] text = value.toString().getBytes(StandardCharsets.UTF_8);
-            attribute.setType(AttributeType.STRING).setS(UnsafeByteOperations.unsafeWrap(text));
+            attribute.setType(AttributeType.STRING).setS(ByteString.copyFromUtf8(value.toString()));
         }
         return attribute.build();
     }

@@ -5,6 +5,7 @@ import ai.onnx.proto.OnnxMl.GraphProto;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
+import com.google.common.collect.Lists;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -41,10 +42,7 @@ public record OnnxSignature(
     public record Port(String name, DataType type, List<Integer> shape) {
         @Override
         public String toString() {
-            return name + " "
-                    + shape.stream()
-                            .map(length -> length == 0 ? "any" : length.toString())
-                            .toList();
+            return name + " " + Lists.transform(shape, length -> length == 0 ? "any" : length.toString());
         }
     }
 

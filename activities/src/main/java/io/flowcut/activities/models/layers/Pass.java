@@ -6,16 +6,28 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Parameter;
 import ai.djl.pytorch.jni.JniUtils;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One pass through a network. Everything that it computes belongs to its manager and goes with it: DJL gives a result to
  * the manager of the operand, so weights, which live longer, are handed out as views of the pass.
  */
 public final class Pass {
+
+    private static final Logger log = LoggerFactory.getLogger(Pass.class);
+
+    /** Matrix products take half of the time in bfloat16 on CPUs that have instructions for it. Others emulate it, which is slower. */
+    private static final boolean FAST_BFLOAT16 = cpuHasBfloat16();
+
     private final NDManager manager;
     private final DataType type;
     private final boolean bfloat16;
@@ -37,7 +49,16 @@ public final class Pass {
 
     /** A pass in FLOAT32, without gradients, whose large products are computed in bfloat16 on a CPU that has instructions for it. */
     public static Pass fastest(NDManager manager) {
-        return new Pass(manager, DataType.FLOAT32, !manager.getDevice().isGpu() && Bfloat16.isFast());
+        return new Pass(manager, DataType.FLOAT32, !manager.getDevice().isGpu() && FAST_BFLOAT16);
+    }
+
+    private static boolean cpuHasBfloat16() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
+            return lines.anyMatch(line -> line.startsWith("flags") && line.contains("avx512_bf16"));
+        } catch (IOException e) {
+            log.debug("the CPU's features are unknown, so networks compute in fp32: {}", e.toString());
+            return false;
+        }
     }
 
     boolean usesBfloat16() {

@@ -13,8 +13,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** A function of PyTorch that DJL has no call for, as a TorchScript program without weights. Thread-safe. */
-final class TorchFunction {
+/** The functions of PyTorch that DJL has no call for, as TorchScript programs without weights. Thread-safe. */
+enum TorchFunction {
+    ATTENTION("attention"),
+    /** Attention that holds all comparisons, in bfloat16. Arguments and result are FLOAT32. */
+    BFLOAT16_ATTENTION("bfloat16-attention"),
+    /** A linear layer in bfloat16. Input, weight, bias and result are FLOAT32. */
+    BFLOAT16_LINEAR("bfloat16");
+
+    @SuppressWarnings("ImmutableEnumChecker") // A program without weights has no state.
     private final PtSymbolBlock program;
 
     /** @param name of a file among the resources in {@code layers}; the script of that name in {@code tools/models} makes it */

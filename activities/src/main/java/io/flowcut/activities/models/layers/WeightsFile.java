@@ -1,10 +1,12 @@
 package io.flowcut.activities.models.layers;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import ai.djl.ndarray.NDArray;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -12,20 +14,19 @@ import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Named arrays in a safetensors file, which Python reads as well: the length of the header in 8 bytes, the header as JSON
@@ -53,40 +54,35 @@ public final class WeightsFile {
     public static void load(Path file, Map<String, NDArray> arrays) {
         try (FileChannel in = open(file)) {
             Map<String, Place> places = places(file, in);
-            List<Runnable> settings = new ArrayList<>();
-            // One for all: Java frees such buffers late, and one for each array would double the memory of a large
-            // network.
+            arrays.forEach((name, array) -> check(file, name, places.get(name), array));
+            // One for all: Java frees such buffers late, so one for each array would double the memory.
             long largest =
                     arrays.values().stream().mapToLong(NDArray::size).max().orElse(0);
-            ByteBuffer buffer = ByteBuffer.allocateDirect(Math.toIntExact(Float.BYTES * largest))
-                    .order(ByteOrder.LITTLE_ENDIAN);
-            arrays.forEach((name, array) -> {
-                Place place = places.get(name);
-                if (place == null) {
-                    throw FlowCutException.badInput(file.toString(), "the weights " + name + " are missing");
-                }
-                if (!FLOATS.containsKey(place.type())) {
-                    throw FlowCutException.badInput(
-                            file.toString(),
-                            "the weights " + name + " have the type " + place.type()
-                                    + "; F32, F16 and BF16 can be read");
-                }
-                long[] shape = array.getShape().getShape();
-                if (!Arrays.equals(shape, place.shape())) {
-                    throw FlowCutException.badInput(
-                            file.toString(),
-                            "the weights " + name + " have the shape " + Arrays.toString(place.shape()) + ", not "
-                                    + Arrays.toString(shape));
-                }
-                settings.add(() -> EngineArrays.set(array, place.read(in, buffer)));
-            });
-            Pass.withoutGradients(() -> {
-                settings.forEach(Runnable::run);
-                return settings;
-            });
-        } catch (IOException | UncheckedIOException e) {
+            ByteBuffer buffer = ByteBuffer.allocateDirect(Math.toIntExact(Float.BYTES * largest));
+            for (Map.Entry<String, NDArray> array : arrays.entrySet()) {
+                Place place = Objects.requireNonNull(places.get(array.getKey()));
+                EngineArrays.set(array.getValue(), place.read(in, buffer));
+            }
+        } catch (IOException e) {
             throw unreadable(file, e);
         }
+    }
+
+    private static void check(Path file, String name, @Nullable Place place, NDArray array) {
+        if (place == null) {
+            throw refused(file, name, "are missing");
+        }
+        if (!FLOATS.containsKey(place.type())) {
+            throw refused(file, name, "have the type " + place.type() + "; F32, F16 and BF16 can be read");
+        }
+        String expected = Arrays.toString(array.getShape().getShape());
+        if (!expected.equals(Arrays.toString(place.shape()))) {
+            throw refused(file, name, "have the shape " + Arrays.toString(place.shape()) + ", not " + expected);
+        }
+    }
+
+    private static FlowCutException refused(Path file, String name, String cause) {
+        return badInput(file, "the weights " + name + " " + cause);
     }
 
     /**
@@ -100,20 +96,20 @@ public final class WeightsFile {
         try (FileChannel in = open(file)) {
             Place all = places(file, in).get(name);
             if (all == null || !FLOATS.containsKey(all.type()) || all.shape().length == 0 || all.length() == 0) {
-                throw FlowCutException.badInput(file.toString(), "the weights " + name + " are missing");
+                throw refused(file, name, "are missing");
             }
             int bytes = (int) (all.length() / all.shape()[0]);
             int width = bytes / FLOATS.get(all.type());
             float[] values = new float[rows.length * width];
             for (int i = 0; i < rows.length; i++) {
                 if (rows[i] < 0 || rows[i] >= all.shape()[0]) {
-                    throw FlowCutException.badInput(file.toString(), "the weights " + name + " have no row " + rows[i]);
+                    throw refused(file, name, "have no row " + rows[i]);
                 }
                 Place row = new Place(all.type(), new long[] {width}, all.from() + rows[i] * bytes, bytes);
                 System.arraycopy(row.read(in), 0, values, i * width, width);
             }
             return new Tensor(new long[] {rows.length, width}, values);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             throw unreadable(file, e);
         }
     }
@@ -135,23 +131,22 @@ public final class WeightsFile {
         Map<String, Part> parts = new LinkedHashMap<>();
         for (Path shard : shards) {
             try (FileChannel in = open(shard)) {
-                places(shard, in)
-                        .forEach((name, place) -> parts.put(
-                                name,
-                                new Part(place.type(), place.shape(), place.length(), () -> content(shard, place))));
-            } catch (IOException | UncheckedIOException e) {
+                places(shard, in).forEach((name, place) -> parts.put(name, part(shard, place)));
+            } catch (IOException e) {
                 throw unreadable(shard, e);
             }
         }
         writeParts(file, parts);
     }
 
-    private static byte[] content(Path shard, Place place) {
-        try (FileChannel in = open(shard)) {
-            return bytes(in, place.from(), place.length()).array();
-        } catch (IOException | UncheckedIOException e) {
-            throw unreadable(shard, e);
-        }
+    private static Part part(Path shard, Place place) {
+        return new Part(place.type(), place.shape(), place.length(), () -> {
+            try (FileChannel in = open(shard)) {
+                return bytes(in, place.from(), place.length()).array();
+            } catch (IOException e) {
+                throw unreadable(shard, e);
+            }
+        });
     }
 
     /** An array to be written, of so many bytes. */
@@ -162,26 +157,23 @@ public final class WeightsFile {
         long at = 0;
         for (Map.Entry<String, Part> entry : parts.entrySet()) {
             Part part = entry.getValue();
-            ObjectNode node = header.putObject(entry.getKey()).put("dtype", part.type());
-            ArrayNode shape = node.putArray("shape");
-            Arrays.stream(part.shape()).forEach(shape::add);
-            node.putArray("data_offsets").add(at).add(at + part.length());
+            header.putObject(entry.getKey())
+                    .put("dtype", part.type())
+                    .putPOJO("shape", part.shape())
+                    .putPOJO("data_offsets", List.of(at, at + part.length()));
             at += part.length();
         }
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             byte[] text = Json.COMPACT.writeValueAsBytes(header);
             int padded = (text.length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-            out.write(ByteBuffer.allocate(Long.BYTES)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putLong(padded)
-                    .array());
+            out.write(Longs.toByteArray(Long.reverseBytes(padded)));
             out.write(text);
             out.write(" ".repeat(padded - text.length).getBytes(StandardCharsets.US_ASCII));
             for (Part part : parts.values()) {
                 out.write(part.content().get());
             }
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be written", e);
+            throw FlowCutException.storage(file, "cannot be written", e);
         }
     }
 
@@ -193,20 +185,21 @@ public final class WeightsFile {
     public static Map<String, Tensor> read(Path file) {
         try (FileChannel in = open(file)) {
             Map<String, Tensor> arrays = new LinkedHashMap<>();
-            places(file, in).forEach((name, place) -> {
+            for (Map.Entry<String, Place> entry : places(file, in).entrySet()) {
+                Place place = entry.getValue();
                 if (FLOATS.containsKey(place.type())) {
-                    arrays.put(name, new Tensor(place.shape(), place.read(in)));
+                    arrays.put(entry.getKey(), new Tensor(place.shape(), place.read(in)));
                 }
-            });
+            }
             return arrays;
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             throw unreadable(file, e);
         }
     }
 
     private static FileChannel open(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
-            throw FlowCutException.badInput(file.toString(), "there is no such file of weights");
+            throw badInput(file, "there is no such file of weights");
         }
         return FileChannel.open(file);
     }
@@ -218,7 +211,7 @@ public final class WeightsFile {
     /** Where an array lies in the file. */
     private record Place(String type, long[] shape, long from, int length) {
         /** Of floats: puts them at the start of a buffer that is large enough, with 32 bits each, and returns that part. */
-        ByteBuffer read(FileChannel in, ByteBuffer buffer) {
+        ByteBuffer read(FileChannel in, ByteBuffer buffer) throws IOException {
             ByteBuffer part = buffer.slice(0, length / Objects.requireNonNull(FLOATS.get(type)) * Float.BYTES)
                     .order(ByteOrder.LITTLE_ENDIAN);
             if (type.equals("F32")) {
@@ -229,7 +222,7 @@ public final class WeightsFile {
         }
 
         /** Of floats. */
-        float[] read(FileChannel in) {
+        float[] read(FileChannel in) throws IOException {
             ByteBuffer bytes = bytes(in, from, length);
             if (type.equals("F32")) {
                 float[] values = new float[length / Float.BYTES];
@@ -258,33 +251,28 @@ public final class WeightsFile {
         return bits < 0 ? -size : size;
     }
 
-    private static ByteBuffer bytes(FileChannel in, long from, int count) {
+    private static ByteBuffer bytes(FileChannel in, long from, int count) throws IOException {
         return fill(in, from, ByteBuffer.allocate(count).order(ByteOrder.LITTLE_ENDIAN));
     }
 
-    private static ByteBuffer fill(FileChannel in, long from, ByteBuffer buffer) {
-        try {
-            while (buffer.hasRemaining()) {
-                if (in.read(buffer, from + buffer.position()) < 0) {
-                    throw new EOFException();
-                }
+    private static ByteBuffer fill(FileChannel in, long from, ByteBuffer buffer) throws IOException {
+        while (buffer.hasRemaining()) {
+            if (in.read(buffer, from + buffer.position()) < 0) {
+                throw new EOFException();
             }
-            return buffer.flip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return buffer.flip();
     }
 
     private static Map<String, Place> places(Path file, FileChannel in) throws IOException {
         long length = in.size() < Long.BYTES ? 0 : bytes(in, 0, Long.BYTES).getLong();
         if (length < 2 || length > Math.min(LONGEST_HEADER, in.size() - Long.BYTES)) {
-            throw FlowCutException.badInput(file.toString(), "not a safetensors file");
+            throw badInput(file, "not a safetensors file");
         }
-        JsonNode header =
-                Json.COMPACT.readTree(bytes(in, Long.BYTES, (int) length).array());
+        byte[] header = bytes(in, Long.BYTES, (int) length).array();
         long begin = Long.BYTES + length;
         Map<String, Place> places = new LinkedHashMap<>();
-        for (Map.Entry<String, JsonNode> entry : header.properties()) {
+        for (Map.Entry<String, JsonNode> entry : Json.COMPACT.readTree(header).properties()) {
             if (!entry.getKey().equals("__metadata__")) {
                 places.put(entry.getKey(), place(file, entry, begin, in.size()));
             }
@@ -303,13 +291,9 @@ public final class WeightsFile {
         long from = node.path("data_offsets").path(0).asLong(-1);
         long to = node.path("data_offsets").path(1).asLong(-1);
         String type = node.path("dtype").asText();
-        if (from < 0
-                || to < from
-                || to > end - begin
-                || to - from > Integer.MAX_VALUE
-                || (FLOATS.containsKey(type) && size * FLOATS.get(type) != to - from)) {
-            throw FlowCutException.badInput(
-                    file.toString(), "the array " + entry.getKey() + " is cut off or misplaced");
+        boolean inFile = from >= 0 && to >= from && to <= end - begin && to - from <= Integer.MAX_VALUE;
+        if (!inFile || (FLOATS.containsKey(type) && size * FLOATS.get(type) != to - from)) {
+            throw badInput(file, "the array " + entry.getKey() + " is cut off or misplaced");
         }
         return new Place(type, shape, begin + from, (int) (to - from));
     }

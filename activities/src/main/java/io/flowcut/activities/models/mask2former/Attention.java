@@ -1,7 +1,8 @@
 package io.flowcut.activities.models.mask2former;
 
+import static io.flowcut.activities.models.layers.Attention.splitHeads;
+
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layer.Start;
@@ -34,23 +35,16 @@ final class Attention extends Layer {
 
     /** @param bias (B, Q, S) in FLOAT32, added to the products before the softmax; empty = none */
     NDArray attend(Pass pass, NDArray query, NDArray key, NDArray value, Optional<NDArray> bias) {
-        NDArray q = EngineArrays.scale(split(queries.apply(pass, query)), 1 / Math.sqrt((double) channels / heads));
-        NDArray k = split(keys.apply(pass, key));
-        NDArray v = split(values.apply(pass, value));
+        double scale = 1 / Math.sqrt((double) channels / heads);
+        NDArray q = EngineArrays.scale(splitHeads(queries.apply(pass, query), heads), scale);
+        NDArray k = splitHeads(keys.apply(pass, key), heads);
+        NDArray v = splitHeads(values.apply(pass, value), heads);
         NDArray products = Pass.exact(q.matMul(k.swapAxes(2, 3)));
         if (bias.isPresent()) {
             products = products.add(bias.orElseThrow().expandDims(1));
         }
         NDArray mixed = pass.compute(products.softmax(3)).matMul(v);
-        Shape shape = query.getShape();
-        return result.apply(pass, mixed.swapAxes(1, 2).reshape(shape.get(0), shape.get(1), channels));
-    }
-
-    /** (B, N, C) to (B, heads, N, C / heads). */
-    private NDArray split(NDArray array) {
-        Shape shape = array.getShape();
-        return array.reshape(shape.get(0), shape.get(1), heads, channels / heads)
-                .swapAxes(1, 2);
+        return result.apply(pass, mixed.swapAxes(1, 2).reshape(query.getShape()));
     }
 
     /**

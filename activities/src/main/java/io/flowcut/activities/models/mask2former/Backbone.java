@@ -98,11 +98,11 @@ final class Backbone extends Layer {
     }
 
     /** (N, C_i, H / s, W / s) for the strides s = 2, 4, 8, 16, 32. */
-    List<NDArray> features(Pass pass, ClipInput.Tensors input) {
-        NDArray pictures = input.pictures();
-        NDArray value = first.apply(pass, motion.isPresent() ? pictures.get(":, 0:3") : pictures);
+    List<NDArray> features(Pass pass, ClipInput.Values input) {
+        NDArray images = pass.constant(input.images());
+        NDArray value = first.apply(pass, motion.isPresent() ? images.get(":, 0:3") : images);
         if (motion.isPresent()) {
-            value = value.add(motion.get().apply(pass, pictures.get(":, 3:")));
+            value = value.add(motion.get().apply(pass, images.get(":, 3:")));
         }
         value = Activation.relu(firstNorm.apply(pass, value));
         List<NDArray> features = new ArrayList<>();
@@ -113,9 +113,8 @@ final class Backbone extends Layer {
                 value = block.apply(pass, value);
             }
             if (descriptors.isPresent() && features.size() == 1) {
-                value = value.add(descriptors
-                        .orElseThrow()
-                        .apply(pass, input.descriptors().orElseThrow()));
+                NDArray cells = pass.constant(input.descriptors()).transpose(0, 3, 1, 2);
+                value = value.add(descriptors.get().apply(pass, cells));
             }
             features.add(value);
         }

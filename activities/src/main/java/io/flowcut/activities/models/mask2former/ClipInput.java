@@ -1,20 +1,18 @@
 package io.flowcut.activities.models.mask2former;
 
-import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.NDManager;
-import ai.djl.ndarray.types.Shape;
+
 import com.google.common.primitives.Bytes;
 import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.workflows.config.FlowConfig;
+import io.flowcut.workflows.config.NetworkConfig;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
@@ -22,7 +20,7 @@ import java.util.function.IntFunction;
  * sees motion, what moves against the camera behind them; beside these, when it asks for it, what a vision transformer sees.
  * Not thread-safe.
  */
-public final class ClipInput implements AutoCloseable {
+final class ClipInput implements AutoCloseable {
     /** Of a motion: horizontal and vertical direction, and length. */
     static final int MOTION_CHANNELS = 3;
 
@@ -37,7 +35,7 @@ public final class ClipInput implements AutoCloseable {
 
     private final int height;
     private final int width;
-    private final boolean seesMotion;
+    private final int channels;
 
     /** Flow at the size of the clip, however large the network is. */
     private final DisFlow flow = DisFlow.fine(new FlowConfig(FlowConfig.DIS, 1, Integer.MAX_VALUE));
@@ -45,42 +43,21 @@ public final class ClipInput implements AutoCloseable {
     /**
      * What the network sees of B clips of T frames.
      *
-     * @param pictures (B * T, channels, H, W)
-     * @param descriptors (B * T, H / 4, W / 4, C); empty for a network that does not ask for it
+     * @param images (B * T, channels, H, W)
+     * @param descriptors (B * T, H / 4, W / 4, C); of no frame for a network that does not ask for them
      */
-    public record Values(float[] pictures, float[] descriptors) {}
+    record Values(int clips, int frames, Tensor images, Tensor descriptors) {}
 
-    /** The same in the engine. */
-    public record Tensors(NDArray pictures, Optional<NDArray> descriptors) {}
-
-    public ClipInput(int height, int width, boolean seesMotion) {
-        this.height = height;
-        this.width = width;
-        this.seesMotion = seesMotion;
+    ClipInput(NetworkConfig network) {
+        height = network.height();
+        width = network.width();
+        channels = network.motion() ? 3 + MOTION_CHANNELS : 3;
     }
 
-    public int channels() {
-        return seesMotion ? 3 + MOTION_CHANNELS : 3;
-    }
-
-    /** Copies the values of some clips to the engine. */
-    public Tensors tensors(NDManager manager, Values values, int pictures) {
-        int rows = height / ClipFrames.CELL;
-        int columns = width / ClipFrames.CELL;
-        return new Tensors(
-                EngineArrays.create(manager, values.pictures(), new Shape(pictures, channels(), height, width)),
-                values.descriptors().length == 0
-                        ? Optional.empty()
-                        : Optional.of(EngineArrays.create(
-                                        manager,
-                                        values.descriptors(),
-                                        new Shape(pictures, rows, columns, PatchDescriptors.CHANNELS))
-                                .transpose(0, 3, 1, 2)));
-    }
-
-    /** What the network sees of some clips of so many frames. */
-    public Values values(List<ClipFrames> clips, int frames) {
-        int clipSize = frames * channels() * height * width;
+    /** @param clips of the same length */
+    Values values(List<ClipFrames> clips) {
+        int frames = clips.get(0).rgb().length / (3 * height * width);
+        int clipSize = frames * channels * height * width;
         float[] values = new float[clips.size() * clipSize];
         for (int i = 0; i < clips.size(); i++) {
             byte[] rgb = clips.get(i).rgb();
@@ -89,27 +66,31 @@ public final class ClipInput implements AutoCloseable {
                         "a clip of " + rgb.length + " bytes, not of " + frames + " frames of " + width + "x" + height);
             }
             colours(rgb, frames, values, i * clipSize);
-            if (seesMotion) {
+            if (channels > 3) {
                 motion(rgb, frames, values, i * clipSize);
             }
         }
-        return new Values(values, descriptors(clips));
+        long[] shape = {(long) clips.size() * frames, channels, height, width};
+        return new Values(clips.size(), frames, new Tensor(shape, values), descriptors(clips));
     }
 
-    private static float[] descriptors(List<ClipFrames> clips) {
+    private Tensor descriptors(List<ClipFrames> clips) {
         byte[] bytes = Bytes.concat(clips.stream().map(ClipFrames::descriptors).toArray(byte[][]::new));
         float[] values = new float[bytes.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = (bytes[i] & 0xff) / DESCRIPTOR_LEVELS - 128 / DESCRIPTOR_LEVELS;
         }
-        return values;
+        int rows = height / ClipFrames.CELL;
+        int columns = width / ClipFrames.CELL;
+        int frames = values.length / (rows * columns * PatchDescriptors.CHANNELS);
+        return new Tensor(new long[] {frames, rows, columns, PatchDescriptors.CHANNELS}, values);
     }
 
     private void colours(byte[] rgb, int frames, float[] values, int offset) {
         int pixels = height * width;
         for (int t = 0; t < frames; t++) {
             for (int c = 0; c < 3; c++) {
-                int at = offset + (t * channels() + c) * pixels;
+                int at = offset + (t * channels + c) * pixels;
                 float scale = 1 / (255 * DEVIATION[c]);
                 float shift = MEAN[c] / DEVIATION[c];
                 int from = 3 * t * pixels + c;
@@ -131,7 +112,7 @@ public final class ClipInput implements AutoCloseable {
         for (int t = 0; t < frames && frames > 1; t++) {
             boolean last = t == frames - 1;
             FlowField field = flow.estimate(frame.apply(t), frame.apply(last ? t - 1 : t + 1));
-            write(field, last ? -1 : 1, values, offset + (t * channels() + 3) * pixels);
+            write(field, last ? -1 : 1, values, offset + (t * channels + 3) * pixels);
         }
     }
 

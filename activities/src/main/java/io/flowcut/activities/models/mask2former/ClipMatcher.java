@@ -1,17 +1,15 @@
 package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
-import ai.djl.ndarray.types.Shape;
-import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.HungarianAssignment;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -48,62 +46,46 @@ record ClipMatcher(int points) {
 
     /**
      * @param predictions without gradient
-     * @param masks the masks of the targets in one row of numbers
+     * @param truth (objects of all clips, T, H, W)
      */
-    Matches match(Predictions predictions, ClipTargets targets, NDArray masks, SplittableRandom random) {
-        List<List<Pair>> pairs = Stream.<List<Pair>>generate(ArrayList::new)
-                .limit(predictions.layers())
-                .toList();
+    Matches match(Predictions predictions, List<TrainingClip> clips, NDArray truth, SplittableRandom random) {
+        int layers = predictions.layers();
+        int queries = predictions.queries();
+        List<List<Pair>> pairs =
+                Stream.<List<Pair>>generate(ArrayList::new).limit(layers).toList();
         BitSet unknown = new BitSet();
-        for (int clip = 0; clip < targets.clips(); clip++) {
-            int objects = targets.instances()[clip];
-            if (objects > 0) {
-                float[] costs = costs(predictions, targets, masks, clip, random, unknown);
-                int first = targets.before(clip);
-                for (int layer = 0; layer < predictions.layers(); layer++) {
-                    int[] queryOf = assign(costs, layer, predictions.queries(), objects);
-                    for (int k = 0; k < objects; k++) {
-                        if (queryOf[k] >= 0) {
-                            pairs.get(layer).add(new Pair(clip, queryOf[k], first + k));
-                        }
+        int first = 0;
+        for (int clip = 0; clip < clips.size(); clip++) {
+            int objects = clips.get(clip).instances();
+            if (objects == 0) {
+                continue;
+            }
+            NDArray x = PointSampler.random(truth.getManager(), random, 1, points);
+            NDArray y = PointSampler.random(truth.getManager(), random, 1, points);
+            NDArray logits = PointSampler.sample(predictions.masks(), predictions.masksOf(clip), x, y)
+                    .reshape(layers, queries, -1);
+            long frames = predictions.frames();
+            long[][] own = {
+                LongStream.range(first * frames, (first + objects) * frames).toArray()
+            };
+            NDArray targets = PointSampler.sample(truth, own, x, y).reshape(objects, -1);
+            NDArray probabilities = predictions.classes().softmax(3).get(":, " + clip + ", :, 0");
+            float[] found = uncovered(probabilities, logits, targets).toFloatArray();
+            for (int i = 0; i < found.length && !clips.get(clip).complete(); i++) {
+                unknown.set((i / queries * clips.size() + clip) * queries + i % queries, found[i] > 0);
+            }
+            float[] costs = cost(probabilities, logits, targets).toFloatArray();
+            for (int layer = 0; layer < layers; layer++) {
+                int[] queryOf = assign(costs, layer, queries, objects);
+                for (int k = 0; k < objects; k++) {
+                    if (queryOf[k] >= 0) {
+                        pairs.get(layer).add(new Pair(clip, queryOf[k], first + k));
                     }
                 }
             }
+            first += objects;
         }
         return new Matches(pairs, unknown);
-    }
-
-    /** (L, Q, K) costs of a clip; notes the queries that found what no label covers. */
-    private float[] costs(
-            Predictions predictions,
-            ClipTargets targets,
-            NDArray masks,
-            int clip,
-            SplittableRandom random,
-            BitSet unknown) {
-        NDManager manager = masks.getManager();
-        int layers = predictions.layers();
-        int queries = predictions.queries();
-        int frames = targets.frames();
-        int objects = targets.instances()[clip];
-        NDArray x = PointSampler.random(manager, random, 1, points);
-        NDArray y = PointSampler.random(manager, random, 1, points);
-        long[] places = new long[layers * queries * frames];
-        Arrays.setAll(places, i -> predictions.offset(i / frames / queries, clip, i % frames, i / frames % queries));
-        NDArray logits = new PointSampler(x, y, predictions.height(), predictions.width())
-                .sample(predictions.masks(), EngineArrays.create(manager, places, new Shape(places.length, 1)))
-                .reshape(layers, queries, (long) frames * points);
-        long[] truths = new long[objects * frames];
-        Arrays.setAll(truths, i -> targets.offset(targets.before(clip) + i / frames, i % frames));
-        NDArray truth = new PointSampler(x, y, targets.height(), targets.width())
-                .sample(masks, EngineArrays.create(manager, truths, new Shape(truths.length, 1)))
-                .reshape(objects, (long) frames * points);
-        NDArray probabilities = predictions.classes().softmax(3).get(":, " + clip + ", :, 0");
-        float[] found = uncovered(probabilities, logits, truth).toFloatArray();
-        for (int i = 0; i < found.length && !targets.complete().get(clip); i++) {
-            unknown.set((i / queries * predictions.clips() + clip) * queries + i % queries, found[i] > 0);
-        }
-        return cost(probabilities, logits, truth).toFloatArray();
     }
 
     /** (L, Q): above 0 for queries that are sure of a mask which no label covers; takes what {@link #cost} takes. */
@@ -128,15 +110,11 @@ record ClipMatcher(int points) {
         NDArray truth = targets.transpose();
         NDArray inside = logits.getNDArrayInternal().sigmoid();
         // The entropy of a point is softplus(x) - x * target, so two products suffice.
-        NDArray agreement = logits.matMul(truth);
-        NDArray entropy = MaskLoss.softPlus(logits)
-                .sum(new int[] {2}, true)
-                .sub(agreement)
-                .div(points);
+        NDArray softPlus = MaskLoss.softPlus(logits).sum(new int[] {2}, true);
+        NDArray entropy = softPlus.sub(logits.matMul(truth)).div(points);
         NDArray common = inside.matMul(truth).mul(2).add(1);
-        NDArray both = inside.sum(new int[] {2}, true)
-                .add(targets.sum(new int[] {1}).reshape(1, 1, targets.getShape().get(0)))
-                .add(1);
+        NDArray areas = targets.sum(new int[] {1});
+        NDArray both = inside.sum(new int[] {2}, true).add(areas).add(1);
         NDArray dice = common.div(both).neg().add(1);
         return entropy.mul(MaskLoss.MASK_WEIGHT)
                 .add(dice.mul(MaskLoss.DICE_WEIGHT))

@@ -1,55 +1,127 @@
 package io.flowcut.activities.models.mask2former;
 
+import ai.djl.inference.Predictor;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.VideoInfo;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /** A trained Mask2Former, which sees clips. */
 record ClipModel(
         Summary summary, int height, int width, Optional<ObjectnessNetwork> objectness, Network<VideoMaskModel> network)
         implements InstanceModel {
-    /** Predicts clips of one length; threads wait for one another. */
-    List<ClipPrediction> predict(List<ClipFrames> clips) {
-        return network.run(clips.size() + " clips", model -> model.predict(clips));
-    }
 
-    @Override
-    public ClipPredictor predictor(VideoInfo video, IntFunction<RgbImage> frames, double minScore) {
-        return new ClipPredictor(video, frames, minScore, this);
+    /** Frames of a clip, as in training. */
+    private static final int FRAMES = 2;
+
+    /** A clip, and the place in it of the frame that is predicted. */
+    record Clip(int frame, ClipFrames pictures) {}
+
+    /** The objects of clips of one length; threads wait for one another. */
+    private List<List<ClipObject>> objects(List<ClipFrames> clips, double minScore) {
+        List<List<ClipObject>> queries = network.run(clips.size() + " clips", model -> model.predict(clips));
+        return queries.stream().map(new ObjectFilter(minScore)::process).toList();
     }
 
     @Override
     public List<List<FrameObject>> predict(ClipFrames clip, int maskWidth, int maskHeight, double minScore) {
-        ClipPrediction prediction = predict(List.of(clip)).get(0);
-        List<ClipObject> objects = new ObjectFilter(minScore).process(prediction);
-        return IntStream.range(0, prediction.frames())
-                .mapToObj(t -> inFrame(objects, t, maskWidth, maskHeight))
-                .toList();
+        List<ClipObject> objects = objects(List.of(clip), minScore).get(0);
+        List<List<FrameObject>> frames = new ArrayList<>();
+        for (int t = 0; t < clip.rgb().length / (3 * width * height); t++) {
+            List<FrameObject> seen = new ArrayList<>();
+            for (int i = 0; i < objects.size(); i++) {
+                Identity identity = new Identity(0, i, true);
+                objects.get(i)
+                        .inFrame(t, maskWidth, maskHeight)
+                        .ifPresent(one -> seen.add(one.with(identity, null, null)));
+            }
+            frames.add(seen);
+        }
+        return frames;
+    }
+
+    /** It sees each frame together with the one before. Objects get no identities, since the next frame is of another clip. */
+    @Override
+    public Predictor<Clip> predictor(VideoInfo video, IntFunction<RgbImage> source, double minScore) {
+        int frames = Math.min(FRAMES, video.frames());
+        return new Predictor<>() {
+            private final PropagatedFeatures propagation = new PropagatedFeatures();
+            private final Map<Integer, RgbImage> images = new HashMap<>();
+            private final Map<Integer, PatchDescriptors> described = new HashMap<>();
+
+            @Override
+            public Clip read(int frame) {
+                int first = Math.max(0, frame - frames + 1);
+                images.keySet().removeIf(index -> index < PropagatedFeatures.frame(first));
+                described.keySet().removeIf(index -> index < PropagatedFeatures.frame(first));
+                ByteArrayOutputStream descriptors = new ByteArrayOutputStream();
+                ByteArrayOutputStream rgb = new ByteArrayOutputStream();
+                for (int t = first; t < first + frames; t++) {
+                    if (objectness.isPresent()) {
+                        descriptors.writeBytes(PropagatedFeatures.scaled(descriptors(t), width, height));
+                    }
+                    rgb.writeBytes(image(t).pixels());
+                }
+                return new Clip(frame - first, new ClipFrames(rgb.toByteArray(), descriptors.toByteArray()));
+            }
+
+            private PatchDescriptors descriptors(int frame) {
+                PatchDescriptors descriptors = described.get(frame);
+                if (descriptors == null) {
+                    int first = PropagatedFeatures.frame(frame);
+                    descriptors = frame == first
+                            ? objectness.orElseThrow().descriptors(source.apply(frame))
+                            : propagation.moved(descriptors(first), image(first), image(frame));
+                    described.put(frame, descriptors);
+                }
+                return descriptors;
+            }
+
+            private RgbImage image(int frame) {
+                return images.computeIfAbsent(frame, t -> Resampler.resize(source.apply(t), width, height));
+            }
+
+            @Override
+            public List<List<FrameObject>> predict(List<Clip> clips) {
+                List<List<ClipObject>> objects =
+                        objects(clips.stream().map(Clip::pictures).toList(), minScore);
+                List<List<FrameObject>> masks = new ArrayList<>();
+                for (int i = 0; i < clips.size(); i++) {
+                    int frame = clips.get(i).frame();
+                    masks.add(objects.get(i).stream()
+                            .flatMap(object -> object.inFrame(frame, width, height).stream())
+                            .toList());
+                }
+                return masks;
+            }
+
+            @Override
+            public long bytes() {
+                return 3L * frames * width * height;
+            }
+
+            @Override
+            public void close() {
+                propagation.close();
+            }
+        };
     }
 
     @Override
     public void close() {
         network.close();
-    }
-
-    /** The objects that are seen in a frame of a clip, with their identities in that clip. */
-    static List<FrameObject> inFrame(List<ClipObject> objects, int frame, int width, int height) {
-        return IntStream.range(0, objects.size())
-                .mapToObj(i -> new FrameObject(
-                                Rle.encode(objects.get(i).mask(frame, width, height)),
-                                objects.get(i).score())
-                        .with(new Identity(0, i, true), null, null))
-                .filter(object -> object.mask().area() > 0)
-                .toList();
     }
 }

@@ -39,18 +39,14 @@ final class DeformableEncoder extends Layer {
         List<Shape> shapes = new ArrayList<>();
         NDArray codes = pass.exact(levels);
         for (int i = 0; i < features.size(); i++) {
-            NDArray level = features.get(i);
-            Shape shape = level.getShape();
-            int height = (int) shape.get(2);
-            int width = (int) shape.get(3);
+            Shape shape = features.get(i).getShape();
             shapes.add(shape);
-            tokens.add(Pass.exact(level)
-                    .reshape(shape.get(0), channels, (long) height * width)
-                    .swapAxes(1, 2));
+            NDArray level = Pass.exact(features.get(i)).reshape(shape.get(0), channels, -1);
+            tokens.add(level.swapAxes(1, 2));
             // One frame at a time: no place in time.
-            float[] code = Attention.places(1, height, width, channels);
-            places.add(pass.constant(code, 1, (long) height * width, channels)
-                    .add(codes.get(i).reshape(1, 1, channels)));
+            float[] code = Attention.places(1, (int) shape.get(2), (int) shape.get(3), channels);
+            NDArray levelCode = codes.get(i).reshape(1, 1, channels);
+            places.add(pass.constant(code, 1, level.size(2), channels).add(levelCode));
         }
         NDArray value = NDArrays.concat(tokens, 1);
         NDArray place = NDArrays.concat(places, 1);
@@ -61,9 +57,8 @@ final class DeformableEncoder extends Layer {
         long from = 0;
         for (Shape shape : shapes) {
             long count = shape.get(2) * shape.get(3);
-            encoded.add(value.get(":, " + from + ":" + (from + count))
-                    .swapAxes(1, 2)
-                    .reshape(shape));
+            NDArray level = value.get(":, " + from + ":" + (from + count));
+            encoded.add(level.swapAxes(1, 2).reshape(shape));
             from += count;
         }
         return encoded;
@@ -150,18 +145,17 @@ final class DeformableEncoder extends Layer {
                 long width = shapes.get(level).get(3);
                 NDArray near = offset.get(":, :, :, " + level);
                 NDArray x =
-                        rows(EngineArrays.scale(near.get("..., 0"), 1.0 / width).add(own.get("..., 0")), batch, count);
+                        rows(EngineArrays.scale(near.get("..., 0"), 1.0 / width).add(own.get("..., 0")));
                 NDArray y = rows(
-                        EngineArrays.scale(near.get("..., 1"), 1.0 / height).add(own.get("..., 1")), batch, count);
+                        EngineArrays.scale(near.get("..., 1"), 1.0 / height).add(own.get("..., 1")));
                 NDArray pixels = value.get(":, :, " + from + ":" + (from + height * width));
-                NDArray shares = rows(weight.get(":, :, :, " + level), batch, count);
+                NDArray shares = rows(weight.get(":, :, :, " + level));
                 for (PointSampler.Corner corner : PointSampler.corners(x, y, height, width)) {
                     Shape wide = new Shape(batch, heads, count * POINTS, inner);
                     NDArray sampled = pixels.gather(corner.index().expandDims(3).broadcast(wide), 2);
-                    NDArray share = corner.share().mul(shares).expandDims(3);
-                    sum = sum.add(sampled.mul(share)
-                            .reshape(batch, heads, count, POINTS, inner)
-                            .sum(new int[] {3}));
+                    NDArray parts = sampled.mul(corner.share().mul(shares).expandDims(3));
+                    sum = sum.add(
+                            parts.reshape(batch, heads, count, POINTS, inner).sum(new int[] {3}));
                 }
                 from += height * width;
             }
@@ -170,8 +164,8 @@ final class DeformableEncoder extends Layer {
         }
 
         /** (N, S, heads, points) to (N, heads, S * points). */
-        private NDArray rows(NDArray array, long batch, long count) {
-            return array.transpose(0, 2, 1, 3).reshape(batch, heads, count * POINTS);
+        private NDArray rows(NDArray array) {
+            return array.transpose(0, 2, 1, 3).reshape(array.size(0), heads, -1);
         }
 
         /** The place of each token, x and y from 0 to 1. */

@@ -6,13 +6,13 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.InstanceModel.Summary;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
@@ -41,28 +41,25 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
     @Override
     public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
         try (runtime) {
-            return new Mask2FormerLearner(
-                    config, clips, backbone(config.network().weights(), runtime.cache()));
+            Optional<String> weights = Optional.of(config.network().weights()).filter(name -> !name.isEmpty());
+            return new Mask2FormerLearner(config, clips, weights.map(name -> backbone(name, runtime.cache())));
         }
     }
 
     /** Weights that the backbone starts from. */
-    private static Optional<Path> backbone(String name, ModelCache cache) {
-        if (name.isEmpty()) {
-            return Optional.empty();
-        }
+    private static Path backbone(String name, ModelCache cache) {
         Path folder = name.contains("/") ? Path.of(name) : cache.locate(name);
         Path file = Files.isDirectory(folder) ? folder.resolve(ModelDescription.WEIGHTS) : folder;
         if (!Files.isRegularFile(file)) {
             throw missingModel("network.weights: " + name, "no file " + file);
         }
-        return Optional.of(file);
+        return file;
     }
 
     @Override
     public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
         try {
-            return Sha256.of(backbone(weights, cache).orElseThrow());
+            return Sha256.of(backbone(weights, cache));
         } catch (IOException e) {
             throw missingModel("network.weights: " + weights, "cannot be read: " + e.getMessage(), e);
         }
@@ -85,22 +82,13 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
     }
 
     @Override
-    public String engine() {
-        return Engines.PYTORCH;
-    }
-
-    @Override
-    public InstanceModel.Summary summary(Path folder, String digest) {
-        return new InstanceModel.Summary(digest, false, List.of(ClassNames.NONE), false);
+    public Summary summary(Path folder, String digest) {
+        return new Summary(digest, false, List.of(ClassNames.NONE), false);
     }
 
     @Override
     public InstanceModel open(
-            String name,
-            Path folder,
-            InstanceModel.Summary summary,
-            ModelRuntime runtime,
-            ObjectnessNetwork objectness) {
+            String name, Path folder, Summary summary, ModelRuntime runtime, ObjectnessNetwork objectness) {
         Network<VideoMaskModel> network = runtime.network(name, engine(), placement -> loader.apply(folder, placement));
         return network.run("loading", one -> {
             Optional<ObjectnessNetwork> descriptors = Optional.of(objectness).filter(any -> one.needsDescriptors());

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
@@ -12,6 +13,7 @@ import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
+import io.flowcut.workflows.config.NetworkConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,14 +38,14 @@ final class MaskDecoder extends Layer {
     private final Dense classes;
     private final List<Dense> embedding = new ArrayList<>();
 
-    MaskDecoder(int channels, int heads, int queries, int feedForward, int count) {
-        this.channels = channels;
-        this.queries = queries;
+    MaskDecoder(NetworkConfig config) {
+        channels = config.channels();
+        queries = config.queries();
         content = weight("query_feat", Start.normal(1), queries, channels);
         places = weight("query_embed", Start.normal(1), queries, channels);
         levels = weight("level_embed", Start.normal(1), LEVELS, channels);
-        for (int i = 0; i < count; i++) {
-            layers.add(part("layer" + i, new DecoderLayer(channels, heads, feedForward)));
+        for (int i = 0; i < config.layers(); i++) {
+            layers.add(part("layer" + i, new DecoderLayer(channels, config.heads(), config.feedForward())));
         }
         norm = part("norm", new LayerNormalization(channels));
         classes = part("class_embed", new Dense(channels, 2));
@@ -56,13 +58,14 @@ final class MaskDecoder extends Layer {
     NetworkOutput decode(Pass pass, PixelDecoder.Pyramid pyramid, int clips, int frames) {
         List<NDArray> tokens = new ArrayList<>();
         List<NDArray> keys = new ArrayList<>();
+        List<NDArray> attended = pyramid.attended();
         NDArray levelCodes = pass.exact(levels);
         for (int level = 0; level < LEVELS; level++) {
-            Shape shape = pyramid.attended().get(level).getShape();
+            Shape shape = attended.get(level).getShape();
             int height = (int) shape.get(2);
             int width = (int) shape.get(3);
             long count = (long) frames * height * width;
-            NDArray token = Pass.exact(pyramid.attended().get(level))
+            NDArray token = Pass.exact(attended.get(level))
                     .reshape(clips, frames, channels, (long) height * width)
                     .transpose(0, 1, 3, 2)
                     .reshape(clips, count, channels)
@@ -77,12 +80,11 @@ final class MaskDecoder extends Layer {
         NDArray foreground = Pass.exact(pyramid.foreground()).reshape(clips, frames, 1, size.get(2), size.get(3));
         NDArray value = pass.exact(content).expandDims(0).broadcast(new Shape(clips, queries, channels));
         NDArray asked = pass.exact(places).expandDims(0);
-        NetworkOutput output = new NetworkOutput(new ArrayList<>(), new ArrayList<>());
+        NetworkOutput output = new NetworkOutput(new NDList(), new NDList());
         predict(pass, value, fine, foreground, output);
         for (int i = 0; i < layers.size(); i++) {
             int level = i % LEVELS;
-            NDArray bias = bias(
-                    output.maskLogits().get(i), pyramid.attended().get(level).getShape());
+            NDArray bias = bias(output.maskLogits().get(i), attended.get(level).getShape());
             value = layers.get(i).decode(pass, value, asked, keys.get(level), tokens.get(level), bias);
             predict(pass, value, fine, foreground, output);
         }
@@ -99,9 +101,8 @@ final class MaskDecoder extends Layer {
         }
         Shape shape = foreground.getShape();
         NDArray products = Pass.exact(code.expandDims(1).matMul(fine));
-        output.maskLogits()
-                .add(products.reshape(shape.get(0), shape.get(1), queries, shape.get(3), shape.get(4))
-                        .add(foreground));
+        Shape masks = new Shape(shape.get(0), shape.get(1), queries, shape.get(3), shape.get(4));
+        output.maskLogits().add(products.reshape(masks).add(foreground));
     }
 
     /**
@@ -110,16 +111,13 @@ final class MaskDecoder extends Layer {
      */
     static NDArray bias(NDArray maskLogits, Shape level) {
         Shape shape = maskLogits.getShape();
-        long clips = shape.get(0);
-        long frames = shape.get(1);
-        long queries = shape.get(2);
-        NDArray flat = maskLogits.stopGradient().reshape(clips * frames, queries, shape.get(3), shape.get(4));
+        NDArray flat = maskLogits.stopGradient().reshape(new Shape(-1).addAll(shape.slice(2)));
         NDArray outside = Layers.scale(flat, level)
                 .lt(0)
                 .toType(DataType.FLOAT32, false)
-                .reshape(clips, frames, queries, level.get(2) * level.get(3))
+                .reshape(shape.slice(0, 3).add(-1))
                 .swapAxes(1, 2)
-                .reshape(clips, queries, frames * level.get(2) * level.get(3));
+                .reshape(shape.get(0), shape.get(2), -1);
         NDArray everywhere = outside.min(new int[] {2}, true);
         return outside.sub(everywhere).mul(NEVER);
     }

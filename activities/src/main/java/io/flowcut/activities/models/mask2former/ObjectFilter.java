@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.mask2former;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -34,19 +33,15 @@ record ObjectFilter(double minScore) {
     private static final double LEAST_AREA = 0.0005;
 
     /** The objects of a clip, the surest first. */
-    List<ClipObject> process(ClipPrediction prediction) {
+    List<ClipObject> process(List<ClipObject> queries) {
         double least = PART_SCORE * minScore;
-        List<ClipObject> objects = new ArrayList<>();
-        for (int query = 0; query < prediction.queries(); query++) {
-            // The score of the masks can only lower it.
-            if (prediction.scores()[query] >= least) {
-                ClipObject object = object(prediction, query);
-                if (object.score() >= least && largeEnough(object)) {
-                    objects.add(object);
-                }
-            }
-        }
-        objects.sort(Comparator.comparingDouble(ClipObject::score).reversed());
+        List<ClipObject> objects = queries.stream()
+                // The score of the masks can only lower it.
+                .filter(query -> query.score() >= least)
+                .map(ObjectFilter::scoredByMasks)
+                .filter(object -> object.score() >= least && largeEnough(object))
+                .sorted(Comparator.comparingDouble(ClipObject::score).reversed())
+                .toList();
         List<ClipObject> distinct = new ArrayList<>();
         List<BitSet> masks = new ArrayList<>();
         for (ClipObject object : separate(objects, minScore)) {
@@ -59,20 +54,16 @@ record ObjectFilter(double minScore) {
         return distinct;
     }
 
-    private static ClipObject object(ClipPrediction prediction, int query) {
-        float[] logits = Arrays.copyOfRange(
-                prediction.maskLogits(), prediction.maskOffset(query, 0), prediction.maskOffset(query + 1, 0));
+    private static ClipObject scoredByMasks(ClipObject query) {
         double sum = 0;
         int inside = 0;
-        for (float logit : logits) {
+        for (float logit : query.logits()) {
             if (logit > 0) {
                 sum += 1 / (1 + Math.exp(-logit));
                 inside++;
             }
         }
-        double masks = inside == 0 ? 0 : sum / inside;
-        return new ClipObject(
-                (float) (prediction.scores()[query] * masks), prediction.height(), prediction.width(), logits);
+        return query.scored(inside == 0 ? 0 : query.score() * (sum / inside));
     }
 
     private static boolean largeEnough(ClipObject object) {
@@ -125,7 +116,7 @@ record ObjectFilter(double minScore) {
             if (!joined[i] && object.score() >= minScore) {
                 separate.add(object);
             } else if (!joined[i] && part[i]) {
-                separate.add(new ClipObject((float) minScore, object.height(), object.width(), object.logits()));
+                separate.add(object.scored(minScore));
             }
         }
         return separate;

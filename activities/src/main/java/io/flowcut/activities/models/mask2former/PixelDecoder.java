@@ -2,12 +2,14 @@ package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Activation;
+import com.google.common.collect.Lists;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers;
 import io.flowcut.activities.models.layers.Layers.Convolution;
 import io.flowcut.activities.models.layers.Layers.GroupNormalization;
 import io.flowcut.activities.models.layers.Layers.Normalization;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.workflows.config.NetworkConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,22 +43,20 @@ final class PixelDecoder extends Layer {
      */
     record Pyramid(List<NDArray> attended, NDArray masks, NDArray foreground) {}
 
-    /**
-     * @param encoderLayers layers of deformable attention; 0 = none
-     * @param fineMasks whether masks have stride 2 instead of 4
-     */
-    PixelDecoder(Backbone.Kind kind, int channels, int heads, int encoderLayers, boolean fineMasks) {
-        finest = fineMasks
-                ? Optional.of(part("lateral0", new Projection(kind.width, channels, 1, false)))
+    PixelDecoder(Backbone.Kind kind, NetworkConfig config) {
+        int channels = config.channels();
+        finest = config.fineMasks()
+                ? Optional.of(part("lateral0", new Projection(kind.width, channels, 1)))
                 : Optional.empty();
         for (int level = 0; level < LEVELS; level++) {
-            laterals.add(part("lateral" + (level + 1), new Projection(kind.outer(level), channels, 1, false)));
+            laterals.add(part("lateral" + (level + 1), new Projection(kind.outer(level), channels, 1)));
         }
-        encoder = encoderLayers > 0
-                ? Optional.of(part("encoder", new DeformableEncoder(channels, heads, ATTENDED, encoderLayers)))
+        int layers = config.deformable() ? config.encoderLayers() : 0;
+        encoder = layers > 0
+                ? Optional.of(part("encoder", new DeformableEncoder(channels, config.heads(), ATTENDED, layers)))
                 : Optional.empty();
         for (int level = 0; level < LEVELS - 1; level++) {
-            outputs.add(part("output" + (level + 1), new Projection(channels, channels, 3, true)));
+            outputs.add(part("output" + (level + 1), new Projection(channels, channels, 3)));
         }
         masks = part("masks", new Convolution(channels, channels, 1, 1, true));
         foreground = part("foreground", new Convolution(channels, 1, 1, 1, true));
@@ -73,38 +73,32 @@ final class PixelDecoder extends Layer {
         for (int level = LEVELS - 2; level >= 0; level--) {
             NDArray lateral = levels.get(level);
             NDArray coarse = Layers.scale(levels.get(level + 1), lateral.getShape());
-            levels.set(level, outputs.get(level).apply(pass, lateral.add(coarse)));
+            levels.set(level, Activation.relu(outputs.get(level).apply(pass, lateral.add(coarse))));
         }
         NDArray fine = levels.get(0);
         if (finest.isPresent()) {
             NDArray lateral = finest.orElseThrow().apply(pass, features.get(0));
             fine = Activation.relu(lateral.add(Layers.scale(fine, lateral.getShape())));
         }
-        return new Pyramid(
-                List.of(levels.get(3), levels.get(2), levels.get(1)),
-                masks.apply(pass, fine),
-                foreground.apply(pass, fine));
+        return new Pyramid(Lists.reverse(attended), masks.apply(pass, fine), foreground.apply(pass, fine));
     }
 
-    /** A convolution, normalised, perhaps rectified. */
+    /** A convolution with a group normalisation. */
     private static final class Projection extends Layer {
         private static final int MOST_GROUPS = 32;
         private static final int GROUP_CHANNELS = 8;
 
         private final Convolution convolution;
         private final Normalization norm;
-        private final boolean rectified;
 
-        Projection(int in, int out, int kernel, boolean rectified) {
+        Projection(int in, int out, int kernel) {
             this.convolution = part("conv", new Convolution(in, out, kernel, 1, false));
             int groups = Math.max(1, Math.min(MOST_GROUPS, out / GROUP_CHANNELS));
             this.norm = part("norm", new GroupNormalization(out, out % groups == 0 ? groups : 1));
-            this.rectified = rectified;
         }
 
         NDArray apply(Pass pass, NDArray input) {
-            NDArray value = norm.apply(pass, convolution.apply(pass, input));
-            return rectified ? Activation.relu(value) : value;
+            return norm.apply(pass, convolution.apply(pass, input));
         }
     }
 }

@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
+import com.google.common.primitives.Longs;
 import io.flowcut.activities.models.layers.EngineArrays;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,33 +14,31 @@ import java.util.SplittableRandom;
  * Values of many images at points between their pixels, with gradients to the images: torch's grid_sample, bilinear
  * with zeros outside and without aligned corners, as index arithmetic. DJL has no grid_sample.
  */
-public final class PointSampler {
-    private final List<Corner> corners;
+final class PointSampler {
+
+    private PointSampler() {}
 
     /**
-     * @param x from 0 at the left edge to 1 at the right, FLOAT32, of any shape
+     * @param images (..., h, w)
+     * @param numbers (A, B): the images to sample, counted through all of them
+     * @param x from 0 at the left edge to 1 at the right, FLOAT32, of a shape that broadcasts to (A, B, points)
      * @param y from 0 at the upper edge to 1 at the lower, of the same shape
+     * @return (A, B, points)
      */
-    public PointSampler(NDArray x, NDArray y, long height, long width) {
-        corners = corners(x, y, height, width);
-    }
-
-    /**
-     * @param images all images in one row of numbers
-     * @param offsets INT64, where in that row the image of a point begins; its shape and that of the points must
-     *     broadcast
-     * @return the values, of the broadcast shape
-     */
-    public NDArray sample(NDArray images, NDArray offsets) {
-        return corners.stream()
-                .map(corner -> part(images, offsets, corner))
-                .reduce(NDArray::add)
-                .orElseThrow();
-    }
-
-    private static NDArray part(NDArray images, NDArray offsets, Corner corner) {
-        NDArray index = corner.index().add(offsets);
-        return images.gather(index.flatten(), 0).reshape(index.getShape()).mul(corner.share());
+    static NDArray sample(NDArray images, long[][] numbers, NDArray x, NDArray y) {
+        long height = images.size(images.getShape().dimension() - 2);
+        long width = images.getShape().tail();
+        Shape shape = new Shape(numbers.length, numbers[0].length, 1);
+        NDArray offsets = EngineArrays.create(x.getManager(), Longs.concat(numbers), shape)
+                .mul(height * width);
+        NDArray pixels = images.flatten();
+        List<NDArray> parts = new ArrayList<>();
+        for (Corner corner : corners(x, y, height, width)) {
+            NDArray index = corner.index().add(offsets);
+            parts.add(
+                    pixels.gather(index.flatten(), 0).reshape(index.getShape()).mul(corner.share()));
+        }
+        return parts.stream().reduce(NDArray::add).orElseThrow();
     }
 
     /**
@@ -77,7 +76,7 @@ public final class PointSampler {
     }
 
     /** Coordinates of random points, 0 to 1: (rows, count). They come from the generator alone, never from the engine's. */
-    public static NDArray random(NDManager manager, SplittableRandom random, int rows, int count) {
+    static NDArray random(NDManager manager, SplittableRandom random, int rows, int count) {
         float[] values = new float[rows * count];
         for (int i = 0; i < values.length; i++) {
             values[i] = (random.nextInt() >>> 8) * 0x1p-24f;

@@ -6,7 +6,9 @@ import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
+import com.google.common.primitives.Bytes;
 import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.mask2former.ClipMatcher.Pair;
 import io.flowcut.activities.models.mask2former.VideoMaskNetwork.NetworkOutput;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
@@ -34,30 +36,28 @@ record SetLoss(int points) {
     private static final double UNCERTAIN = 0.75;
 
     /** @param random decides the points */
-    public MaskLoss.Terms of(NetworkOutput output, List<TrainingClip> clips, SplittableRandom random) {
-        Predictions predictions = Predictions.of(output);
-        ClipTargets targets = ClipTargets.of(clips);
-        NDManager manager = predictions.masks().getManager();
-        NDArray truth = EngineArrays.create(manager, targets.masks(), new Shape(targets.masks().length));
-        ClipMatcher.Matches matches = new ClipMatcher(points).match(predictions.fixed(), targets, truth, random);
-        List<List<ClipMatcher.Pair>> pairs = matches.pairs();
-        NDArray classes = EngineArrays.scale(classification(predictions.classes(), matches), CLASS_WEIGHT);
-        NDArray masks;
-        NDArray dice;
-        if (pairs.get(0).isEmpty()) {
-            // Nothing to compare, but every weight gets a gradient.
-            masks = EngineArrays.scale(predictions.masks().sum(), 0).broadcast(new Shape(predictions.layers()));
-            dice = masks;
-        } else {
-            Rows rows = rows(predictions, targets, pairs, manager);
-            Compared compared = compare(predictions, targets, truth, rows, random);
-            NDArray entropy = MaskLoss.crossEntropy(compared.logits(), compared.targets());
-            masks = EngineArrays.scale(entropy.mean(new int[] {1}), MaskLoss.MASK_WEIGHT);
-            NDArray apart = MaskLoss.dice(compared.logits(), compared.targets());
-            dice = EngineArrays.scale(apart.mean(new int[] {1}), MaskLoss.DICE_WEIGHT);
-        }
-        NDArray layers = NDArrays.stack(new NDList(classes, masks, dice));
+    MaskLoss.Terms of(NetworkOutput output, List<TrainingClip> clips, SplittableRandom random) {
+        NDArray classes = NDArrays.stack(output.classLogits());
+        NDArray masks = NDArrays.stack(output.maskLogits());
+        NDArray truth = truth(masks.getManager(), clips);
+        Predictions fixed = new Predictions(classes.stopGradient(), masks.stopGradient());
+        ClipMatcher.Matches matches = new ClipMatcher(points).match(fixed, clips, truth, random);
+        NDList terms = new NDList(EngineArrays.scale(classification(classes, matches), CLASS_WEIGHT));
+        terms.addAll(maskTerms(masks, fixed, truth, matches.pairs(), random));
+        NDArray layers = NDArrays.stack(terms);
         return new MaskLoss.Terms(layers.sum(), layers.stopGradient());
+    }
+
+    /** (objects of all clips, T, H, W): 1 inside, 0 outside. */
+    private static NDArray truth(NDManager manager, List<TrainingClip> clips) {
+        byte[] pixels = Bytes.concat(clips.stream().map(TrainingClip::masks).toArray(byte[][]::new));
+        float[] masks = new float[pixels.length];
+        for (int i = 0; i < masks.length; i++) {
+            masks[i] = pixels[i];
+        }
+        TrainingClip first = clips.get(0);
+        int objects = clips.stream().mapToInt(TrainingClip::instances).sum();
+        return EngineArrays.create(manager, masks, new Shape(objects, first.frames(), first.height(), first.width()));
     }
 
     /**
@@ -77,7 +77,7 @@ record SetLoss(int points) {
             weights[i] = matches.unknown().get(i) ? 0 : (float) NO_OBJECT;
         }
         for (int layer = 0; layer < layers; layer++) {
-            for (ClipMatcher.Pair pair : matches.pairs().get(layer)) {
+            for (Pair pair : matches.pairs().get(layer)) {
                 int at = layer * perLayer + pair.clip() * queries + pair.query();
                 objects[at] = 1;
                 weights[at] = 1;
@@ -89,62 +89,44 @@ record SetLoss(int points) {
         NDArray object = EngineArrays.create(logits.getManager(), objects, rows);
         NDArray weight = EngineArrays.create(logits.getManager(), weights, rows);
         NDArray likelihood = logits.reshape(layers, perLayer, 2).logSoftmax(2);
-        NDArray right = likelihood
-                .get("..., 0")
-                .mul(object)
-                .add(likelihood.get("..., 1").mul(object.neg().add(1)));
+        NDArray ofObjects = likelihood.get("..., 0").mul(object);
+        NDArray right = ofObjects.add(likelihood.get("..., 1").mul(object.neg().add(1)));
         return EngineArrays.scale(right.mul(weight).sum(new int[] {1}), -1 / weightSum);
     }
 
-    /**
-     * The masks to compare: one row for every layer, pair and frame.
-     *
-     * @param predicted (L, R, 1): where the predicted mask begins
-     * @param target (L, R, 1): where the true one begins
-     * @param count R
-     */
-    private record Rows(NDArray predicted, NDArray target, int count) {}
-
-    private static Rows rows(
-            Predictions predictions, ClipTargets targets, List<List<ClipMatcher.Pair>> pairs, NDManager manager) {
-        int frames = targets.frames();
-        int count = pairs.get(0).size() * frames;
-        int layers = pairs.size();
-        long[] predicted = new long[layers * count];
-        long[] target = new long[layers * count];
-        int at = 0;
-        for (int layer = 0; layer < layers; layer++) {
-            for (ClipMatcher.Pair pair : pairs.get(layer)) {
-                for (int t = 0; t < frames; t++) {
-                    predicted[at] = predictions.offset(layer, pair.clip(), t, pair.query());
-                    target[at++] = targets.offset(pair.instance(), t);
-                }
+    /** Cross entropy and dice, each (L), over R masks a layer: one for every pair and frame. */
+    private NDList maskTerms(
+            NDArray masks, Predictions fixed, NDArray truth, List<List<Pair>> pairs, SplittableRandom random) {
+        int frames = fixed.frames();
+        int rows = pairs.get(0).size() * frames;
+        if (rows == 0) {
+            // Nothing to compare, but every weight gets a gradient.
+            NDArray none = EngineArrays.scale(masks.sum(), 0).broadcast(new Shape(fixed.layers()));
+            return new NDList(none, none);
+        }
+        long[][] predicted = new long[pairs.size()][rows];
+        long[][] labelled = new long[pairs.size()][rows];
+        for (int layer = 0; layer < pairs.size(); layer++) {
+            for (int row = 0; row < rows; row++) {
+                Pair pair = pairs.get(layer).get(row / frames);
+                predicted[layer][row] = fixed.mask(layer, pair.clip(), row % frames, pair.query());
+                labelled[layer][row] = (long) pair.instance() * frames + row % frames;
             }
         }
-        Shape shape = new Shape(layers, count, 1);
-        return new Rows(
-                EngineArrays.create(manager, predicted, shape), EngineArrays.create(manager, target, shape), count);
-    }
-
-    /** Logits and truth at the points: (L, R, N) each. */
-    private record Compared(NDArray logits, NDArray targets) {}
-
-    private Compared compare(
-            Predictions predictions, ClipTargets targets, NDArray truth, Rows rows, SplittableRandom random) {
         NDManager manager = truth.getManager();
+        NDArray candidateX = PointSampler.random(manager, random, rows, (int) (OVERSAMPLE * points));
+        NDArray candidateY = PointSampler.random(manager, random, rows, (int) (OVERSAMPLE * points));
         int uncertain = (int) (UNCERTAIN * points);
-        int candidates = (int) (OVERSAMPLE * points);
-        NDArray candidateX = PointSampler.random(manager, random, rows.count(), candidates);
-        NDArray candidateY = PointSampler.random(manager, random, rows.count(), candidates);
-        NDArray chosen = mostUncertain(predictions.fixed(), rows, candidateX, candidateY, uncertain);
-        NDArray otherX = PointSampler.random(manager, random, rows.count(), points - uncertain);
-        NDArray otherY = PointSampler.random(manager, random, rows.count(), points - uncertain);
-        NDArray x = coordinates(candidateX, chosen, otherX);
-        NDArray y = coordinates(candidateY, chosen, otherY);
-        return new Compared(
-                new PointSampler(x, y, predictions.height(), predictions.width())
-                        .sample(predictions.masks(), rows.predicted()),
-                new PointSampler(x, y, targets.height(), targets.width()).sample(truth, rows.target()));
+        NDArray certainty = PointSampler.sample(fixed.masks(), predicted, candidateX, candidateY)
+                .abs();
+        NDArray chosen = certainty.topK(uncertain, 2, false, false).get(1).toType(DataType.INT64, false);
+        NDArray x = coordinates(candidateX, chosen, PointSampler.random(manager, random, rows, points - uncertain));
+        NDArray y = coordinates(candidateY, chosen, PointSampler.random(manager, random, rows, points - uncertain));
+        NDArray logits = PointSampler.sample(masks, predicted, x, y);
+        NDArray targets = PointSampler.sample(truth, labelled, x, y);
+        return new NDList(
+                EngineArrays.scale(MaskLoss.crossEntropy(logits, targets).mean(new int[] {1}), MaskLoss.MASK_WEIGHT),
+                EngineArrays.scale(MaskLoss.dice(logits, targets).mean(new int[] {1}), MaskLoss.DICE_WEIGHT));
     }
 
     /** (L, R, N): for each layer the candidates (R, C) that it has chosen, and then the others, which all layers share. */
@@ -152,11 +134,5 @@ record SetLoss(int points) {
         UnaryOperator<NDArray> forAll = rows ->
                 rows.expandDims(0).broadcast(chosen.getShape().slice(0, 1).addAll(rows.getShape()));
         return forAll.apply(candidates).gather(chosen, 2).concat(forAll.apply(others), 2);
-    }
-
-    /** The candidates with logits nearest to 0: (L, R, count) indices. */
-    private static NDArray mostUncertain(Predictions fixed, Rows rows, NDArray x, NDArray y, int count) {
-        NDArray logits = new PointSampler(x, y, fixed.height(), fixed.width()).sample(fixed.masks(), rows.predicted());
-        return logits.abs().topK(count, 2, false, false).get(1).toType(DataType.INT64, false);
     }
 }

@@ -13,8 +13,8 @@ public interface VideoMaskModel extends AutoCloseable {
 
     boolean needsDescriptors();
 
-    /** Predicts some clips of the same length, which may be any from 1. */
-    List<ClipPrediction> predict(List<ClipFrames> clips);
+    /** What each query sees in each of some clips of the same length, which may be any from 1. */
+    List<List<ClipObject>> predict(List<ClipFrames> clips);
 
     @Override
     void close();

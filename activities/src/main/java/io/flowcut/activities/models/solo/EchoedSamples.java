@@ -15,8 +15,13 @@ import java.util.function.Supplier;
  * Samples for the head, each of which is used several times (Choi et al., Faster Neural Network Training with Data Echoing, 2019): the
  * backbone takes eight times as long for an image as the head's forward and backward pass. Between its uses a sample lies in the scratch
  * folder, and is computed again if it is lost there. So a sample depends on nothing but its position. Not thread-safe.
+ *
+ * @param clips of one frame each
+ * @param encoder gives the tokens of an image; called by several threads
+ * @param backbone its digest
  */
-final class EchoedSamples {
+record EchoedSamples(ClipSource clips, Function<byte[], float[]> encoder, String backbone, Scratch scratch) {
+
     /** To be raised when the same clips and tokens are stored in another way. */
     private static final int VERSION = 2;
 
@@ -25,25 +30,10 @@ final class EchoedSamples {
 
     static final int ECHOES = 8;
 
-    private final ClipSource clips;
-    private final Function<byte[], float[]> encoder;
-    private final StepKey key;
-    private final Scratch scratch;
-
-    /**
-     * @param clips of one frame each
-     * @param encoder gives the tokens of an image; called by several threads
-     * @param backbone its digest
-     */
-    public EchoedSamples(ClipSource clips, Function<byte[], float[]> encoder, String backbone, Scratch scratch) {
-        this.clips = clips;
-        this.encoder = encoder;
-        this.scratch = scratch;
-        key = StepKey.of("encoded sample", VERSION).input(clips.digest()).input(backbone);
-    }
-
     /** The samples of so many positions in a row. Those that are new are encoded side by side. */
-    public List<EncodedSample> batch(long position, int size) {
+    List<EncodedSample> batch(long position, int size) {
+        StepKey key =
+                StepKey.of("encoded sample", VERSION).input(clips.digest()).input(backbone);
         List<Supplier<byte[]>> samples = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             long index = index(position + i);
@@ -64,8 +54,8 @@ final class EchoedSamples {
     }
 
     private byte[] encode(TrainingClip clip, String name) {
-        byte[] encoded = EncodedSample.of(clip, encoder.apply(clip.pictures().rgb()), clips.classes())
-                .encode();
+        byte[] encoded =
+                EncodedSample.encode(clip, encoder.apply(clip.pictures().rgb()), clips.classes());
         scratch.write(name, out -> out.write(encoded));
         return encoded;
     }

@@ -15,7 +15,7 @@ import java.util.List;
  */
 record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean complete) {
     /** Pixels of the image in a pixel of a mask. */
-    public static final int FULL = SoloHead.STRIDE * SoloHead.STRIDE;
+    static final int FULL = SoloHead.STRIDE * SoloHead.STRIDE;
 
     /**
      * An object to be learned.
@@ -24,14 +24,22 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean c
      * @param score as in {@link ClipSource.ObjectLabel}
      * @param coverage for each pixel of a mask of the head, how many of its {@link #FULL} pixels are the object's
      */
-    public record Target(int category, double score, byte[] coverage) {}
+    record Target(int category, double score, byte[] coverage) {}
 
-    /** @param clip of one frame */
-    static EncodedSample of(TrainingClip clip, float[] tokens, List<String> classes) {
+    /** The sample of a clip of one frame, as it is stored. */
+    static byte[] encode(TrainingClip clip, float[] tokens, List<String> classes) {
+        byte[] rgb = clip.pictures().rgb();
+        int target = Integer.BYTES + Double.BYTES + rgb.length / 3 / FULL;
+        ByteBuffer bytes = ByteBuffer.allocate(
+                1 + 2 * Integer.BYTES + rgb.length + Short.BYTES * tokens.length + clip.instances() * target);
+        bytes.put((byte) (clip.complete() ? 1 : 0));
+        bytes.putInt(rgb.length).putInt(tokens.length).put(rgb);
+        for (float value : tokens) {
+            bytes.putShort((short) ((Float.floatToRawIntBits(value) + 0x8000) >>> 16));
+        }
         int columns = clip.width() / SoloHead.STRIDE;
-        List<Target> targets = new ArrayList<>();
         for (int k = 0; k < clip.instances(); k++) {
-            byte[] coverage = new byte[clip.height() * clip.width() / FULL];
+            byte[] coverage = new byte[rgb.length / 3 / FULL];
             int at = clip.maskOffset(k, 0);
             for (int y = 0; y < clip.height(); y++) {
                 for (int x = 0; x < clip.width(); x++) {
@@ -39,24 +47,10 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean c
                 }
             }
             ClipSource.ObjectLabel label = clip.labels().get(k);
-            targets.add(new Target(classes.indexOf(label.className()), label.score(), coverage));
+            bytes.putInt(classes.indexOf(label.className()))
+                    .putDouble(label.score())
+                    .put(coverage);
         }
-        return new EncodedSample(clip.pictures().rgb(), tokens, targets, clip.complete());
-    }
-
-    byte[] encode() {
-        int target = Integer.BYTES + Double.BYTES + rgb.length / 3 / FULL;
-        ByteBuffer bytes = ByteBuffer.allocate(
-                1 + 2 * Integer.BYTES + rgb.length + Short.BYTES * tokens.length + targets.size() * target);
-        bytes.put((byte) (complete ? 1 : 0))
-                .putInt(rgb.length)
-                .putInt(tokens.length)
-                .put(rgb);
-        for (float value : tokens) {
-            bytes.putShort((short) ((Float.floatToRawIntBits(value) + 0x8000) >>> 16));
-        }
-        targets.forEach(
-                one -> bytes.putInt(one.category()).putDouble(one.score()).put(one.coverage()));
         return bytes.array();
     }
 

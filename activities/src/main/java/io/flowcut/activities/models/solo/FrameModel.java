@@ -19,6 +19,7 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -110,10 +111,11 @@ public record FrameModel(Summary summary, int height, int width, Network<Graph> 
     @Override
     public List<List<FrameObject>> predict(ClipFrames clip, int maskWidth, int maskHeight, double minScore) {
         int size = 3 * width * height;
-        return IntStream.range(0, clip.rgb().length / size)
-                .mapToObj(t -> new RgbImage(width, height, Arrays.copyOfRange(clip.rgb(), t * size, (t + 1) * size)))
-                .map(frame ->
-                        predict(List.of(frame), maskWidth, maskHeight, minScore).get(0))
-                .toList();
+        List<List<FrameObject>> frames = new ArrayList<>();
+        for (int from = 0; from + size <= clip.rgb().length; from += size) {
+            RgbImage frame = new RgbImage(width, height, Arrays.copyOfRange(clip.rgb(), from, from + size));
+            frames.addAll(predict(List.of(frame), maskWidth, maskHeight, minScore));
+        }
+        return frames;
     }
 }

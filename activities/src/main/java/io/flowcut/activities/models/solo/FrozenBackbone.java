@@ -8,60 +8,47 @@ import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** The DINOv2 that a model is built on: the one that ships with FlowCut, or one from the hub. Training does not change it. */
-public final class FrozenBackbone {
-    private final ModelCard card;
-    private final String digest;
-    private final Exporter exporter;
+public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
 
     /** Adds a network to a graph: normalised images of so many patches to their tokens. */
-    private interface Exporter {
+    interface Exporter {
         Value export(Value images, int rows, int columns);
-    }
-
-    private FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
-        this.card = card;
-        this.digest = digest;
-        this.exporter = exporter;
     }
 
     public static FrozenBackbone shipped() {
         ShippedModel model = ShippedModel.OBJECTNESS;
-        return new FrozenBackbone(
-                model.card(),
-                model.use().sha256(),
-                (images, rows, columns) -> images.graph().include(model.read(), images));
+        Exporter exporter = (images, rows, columns) -> images.graph().include(model.read(), images);
+        return new FrozenBackbone(model.card(), model.use().sha256(), exporter);
     }
 
     /**
      * A DINOv2 that {@code flowcut models add} brought from the hub.
      *
-     * @param managers for arrays of PyTorch on the CPU
      * @throws FlowCutException of type MissingModel when it is another kind of model
      */
-    public static FrozenBackbone of(ModelFolder folder, Supplier<NDManager> managers) {
+    static FrozenBackbone of(ModelFolder folder, Engines engines) {
         if (folder.card().kind() != ModelCard.Kind.FEATURES || folder.engine() != ModelFolder.Engine.WEIGHTS) {
             throw missingModel(
                     "network.weights: " + folder.path(), "not a DINOv2 from the hub, such as facebook/dinov2-base");
         }
         return new FrozenBackbone(folder.card(), folder.digest(), (images, rows, columns) -> {
             folder.checkDigest();
-            try (Dinov2Network loaded = new Dinov2Network(managers.get(), folder.modelFile(), 1)) {
+            NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(ComputeDevice.CPU.djl());
+            try (Dinov2Network loaded = new Dinov2Network(manager, folder.modelFile(), 1)) {
                 return loaded.export(images, rows, columns);
             }
         });
-    }
-
-    public String digest() {
-        return digest;
     }
 
     /** Numbers of a token. */
@@ -73,9 +60,11 @@ public final class FrozenBackbone {
      * Adds the backbone to a graph.
      *
      * @param images (B, 3, H, W) from 0 to 1
-     * @return (B, rows * columns, width), each token with mean 0 and variance 1
+     * @return (B, patches, width), each token with mean 0 and variance 1
      */
-    Value export(Value images, int rows, int columns) {
+    Value export(Value images, NetworkConfig config) {
+        int rows = config.height() / SoloHead.PATCH;
+        int columns = config.width() / SoloHead.PATCH;
         OnnxGraph graph = images.graph();
         Value normalised = images.resize(rows * card.patch(), columns * card.patch())
                 .sub(graph.constant(perChannel(card.input().mean())))

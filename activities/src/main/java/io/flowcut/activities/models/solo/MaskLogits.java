@@ -77,18 +77,13 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
     /** The pixels that a positive logit of an instance can reach, so that work on a small object does not grow with the frame. */
     private Optional<Box> reach(int instance, int width, int height) {
         int first = instance * rows * columns;
-        return BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), i -> logits[first + i] > 0)
-                .box()
-                .map(cells -> {
-                    int left = (cells.left() - 1) * width / columns;
-                    int top = (cells.top() - 1) * height / rows;
-                    return new Box(
-                                    left,
-                                    top,
-                                    (cells.right() + 1) * width / columns + 1 - left,
-                                    (cells.bottom() + 1) * height / rows + 1 - top)
-                            .within(new Box(0, 0, width, height));
-                });
+        BinaryMask positive = BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), i -> logits[first + i] > 0);
+        return positive.box().map(cells -> {
+            int right = (cells.right() + 1) * width / columns + 1;
+            int bottom = (cells.bottom() + 1) * height / rows + 1;
+            return Box.between((cells.left() - 1) * width / columns, (cells.top() - 1) * height / rows, right, bottom)
+                    .within(new Box(0, 0, width, height));
+        });
     }
 
     /** Bilinear, with the border repeated. */

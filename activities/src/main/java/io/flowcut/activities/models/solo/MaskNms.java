@@ -34,9 +34,39 @@ final class MaskNms {
      */
     record Instances(Value scores, Value masks, Value classes) {}
 
+    /**
+     * What K patches of each of B images say of their objects.
+     *
+     * @param scores (B, K, 1) from 0 to 1
+     * @param kernels (B, K, numbers of a kernel)
+     * @param classes (B, K, classes) probabilities
+     */
+    private record Candidates(Value scores, Value kernels, Value classes) {
+
+        /**
+         * The best ones that no better one suppresses. All pairs are compared at once (Fast NMS of Bolya et al., YOLACT, ICCV 2019). Those that
+         * agree on an object then vote on its kernel and its class.
+         *
+         * @param suppresses (B, K, K): 1 where that of the column, if it is better, suppresses that of the row
+         * @param votes (B, K, K): the weight of that of the column in the vote for that of the row
+         * @param count at most K; the score is 0 where there are fewer
+         */
+        Candidates best(Value suppresses, Value votes, int count) {
+            OnnxGraph graph = scores.graph();
+            Value suppressed =
+                    scores.transpose(0, 2, 1).greater(scores).mul(suppresses).apply("ReduceMax", graph.integers(-1));
+            List<Value> best = scores.mul(graph.constant(1).sub(suppressed))
+                    .apply("TopK", 2, Map.of("axis", 1), graph.integers(count));
+            Value chosen = votes.apply("GatherND", Map.of("batch_dims", 1), best.get(1));
+            Value voters = chosen.div(chosen.sum().add(graph.constant(Float.MIN_NORMAL)));
+            return new Candidates(best.get(0), voters.matMul(kernels), voters.matMul(classes));
+        }
+    }
+
     /** @param count at most the number of patches */
     static Instances export(SoloHead.Output<Value> head, int count) {
-        Candidates all = Candidates.of(head);
+        Value scores = head.objectness().apply("Sigmoid").mul(head.quality().apply("Sigmoid"));
+        Candidates all = new Candidates(scores, head.kernels(), head.classes().apply("Softmax"));
         Candidates best;
         if (head.boxes().isPresent()) {
             best = byMasks(byBoxes(all, head.boxes().get(), count), head.features(), count);
@@ -44,13 +74,11 @@ final class MaskNms {
         } else {
             // The masks of all patches are compared at half of their resolution, which takes a quarter of the time.
             long[] half = {2, 2};
-            best = byMasks(
-                    all, head.features().apply("AveragePool", Map.of("kernel_shape", half, "strides", half)), count);
+            Value pooled = head.features().apply("AveragePool", Map.of("kernel_shape", half, "strides", half));
+            best = byMasks(all, pooled, count);
         }
-        return new Instances(
-                best.scores().reshape(0, count),
-                best.kernels().matMul(head.features().reshape(0, 0, -1)),
-                best.classes());
+        Value bestScores = best.scores().reshape(0, count);
+        return new Instances(bestScores, best.kernels().matMul(head.features().reshape(0, 0, -1)), best.classes());
     }
 
     private static Candidates byBoxes(Candidates all, SoloHead.Boxes<Value> boxes, int count) {
@@ -61,10 +89,8 @@ final class MaskNms {
         Value areas = to.get(0).sub(from.get(0)).mul(to.get(1).sub(from.get(1)));
         Value iou = shared.div(areas.add(areas.transpose(0, 2, 1)).sub(shared));
         Value weights = all.scores().mul(all.scores()).transpose(0, 2, 1);
-        return all.best(
-                iou.greater(graph.constant(OVERLAPPING_BOXES)),
-                iou.greater(graph.constant(SAME_BOX)).mul(weights),
-                count);
+        Value suppresses = iou.greater(graph.constant(OVERLAPPING_BOXES));
+        return all.best(suppresses, iou.greater(graph.constant(SAME_BOX)).mul(weights), count);
     }
 
     /** The length that each pair of intervals has in common: (B, K, 1) to (B, K, K). */
@@ -84,6 +110,7 @@ final class MaskNms {
         Value shared = inside.integerProduct(inside.transpose(0, 2, 1));
         Value unions = areas.add(areas.transpose(0, 2, 1)).sub(shared);
         Value votes = shared.greater(unions.mul(graph.constant(SAME))).mul(scores.transpose(0, 2, 1));
-        return all.scored(scores).best(shared.greater(areas.mul(graph.constant(COVERED))), votes, count);
+        Candidates scored = new Candidates(scores, all.kernels(), all.classes());
+        return scored.best(shared.greater(areas.mul(graph.constant(COVERED))), votes, count);
     }
 }

@@ -4,13 +4,12 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.models.runtime.ComputeDevice;
-import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.InstanceModel.Summary;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
@@ -29,28 +28,18 @@ public final class Solo implements Trainable {
 
     @Override
     public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
-        return new SoloLearner(
-                config,
-                clips,
-                new TokenEncoder(config.network(), backbone(config.network().weights(), runtime), runtime),
-                storage.scratch());
-    }
-
-    private static FrozenBackbone backbone(String weights, ModelRuntime runtime) {
-        if (weights.isEmpty()) {
-            return FrozenBackbone.shipped();
-        }
-        return FrozenBackbone.of(
-                folder(weights, runtime.cache()),
-                () -> runtime.engines().load(Engines.PYTORCH).newBaseManager(ComputeDevice.CPU.djl()));
+        String weights = config.network().weights();
+        FrozenBackbone backbone = weights.isEmpty()
+                ? FrozenBackbone.shipped()
+                : FrozenBackbone.of(folder(weights, runtime.cache()), runtime.engines());
+        return new SoloLearner(config, clips, backbone, runtime, storage.scratch());
     }
 
     /** @param weights a name in the model cache, a model folder, or the hub's name of a model that was added */
     private static ModelFolder folder(String weights, ModelCache cache) {
         boolean onHub = weights.matches("[\\w-]+/[\\w.-]+") && !Files.exists(Path.of(weights));
-        return cache.find(
-                onHub ? weights.substring(weights.indexOf('/') + 1) : weights,
-                Dinov2Network.ARCHITECTURE.hub().names());
+        String name = onHub ? weights.substring(weights.indexOf('/') + 1) : weights;
+        return cache.find(name, Dinov2Network.ARCHITECTURE.hub().names());
     }
 
     @Override
@@ -64,30 +53,17 @@ public final class Solo implements Trainable {
     }
 
     @Override
-    public String engine() {
-        return Engines.ONNX_RUNTIME;
-    }
-
-    @Override
-    public InstanceModel.Summary summary(Path folder, String digest) {
+    public Summary summary(Path folder, String digest) {
         ModelDescription description = ModelDescription.read(folder);
-        return new InstanceModel.Summary(
+        return new Summary(
                 digest, true, description.classes(), description.network().predictsBoxes());
     }
 
     @Override
     public InstanceModel open(
-            String name,
-            Path folder,
-            InstanceModel.Summary summary,
-            ModelRuntime runtime,
-            ObjectnessNetwork objectness) {
-        return FrameModel.open(
-                name,
-                folder,
-                summary,
-                runtime,
-                (outputs, frame, minScore, width, height) ->
-                        MaskLogits.of(outputs, summary.finalMasks()).masks(frame, minScore, width, height));
+            String name, Path folder, Summary summary, ModelRuntime runtime, ObjectnessNetwork objectness) {
+        FrameModel.Masks masks = (outputs, frame, minScore, width, height) ->
+                MaskLogits.of(outputs, summary.finalMasks()).masks(frame, minScore, width, height);
+        return FrameModel.open(name, folder, summary, runtime, masks);
     }
 }

@@ -22,35 +22,27 @@ public final class SoloGraph {
     /** Added to the logits of a mask, times the square of what its score lacks. Poor pseudo-labels lose feet and heads, and so do the masks learned from them. */
     private static final double MASK_BIAS = 4;
 
-    private final NetworkConfig config;
-    private final OnnxGraph graph = new OnnxGraph("flowcut");
-    private final Value images;
-    private final Value tokens;
-
-    private SoloGraph(NetworkConfig config, FrozenBackbone backbone) {
-        this.config = config;
-        images = graph.bytesInput(INPUT, BATCH, "height", "width", 3)
-                .transpose(0, 3, 1, 2)
-                .toFloat()
-                .resize(config.height(), config.width())
-                .div(graph.constant(255));
-        tokens = backbone.export(images, config.height() / SoloHead.PATCH, config.width() / SoloHead.PATCH);
-    }
+    private SoloGraph() {}
 
     /** Writes the frozen part alone, whose output is the tokens (N, patches, width) that the head is trained on. */
-    public static void writeBackbone(Path file, NetworkConfig config, FrozenBackbone backbone) {
-        SoloGraph part = new SoloGraph(config, backbone);
-        part.graph.output("embeddings", part.tokens, BATCH, patches(config), backbone.width());
-        part.graph.write(file);
+    static void writeBackbone(Path file, NetworkConfig config, FrozenBackbone backbone) {
+        OnnxGraph graph = new OnnxGraph("flowcut");
+        Value tokens = backbone.export(images(graph, config), config);
+        graph.output("embeddings", tokens, BATCH, patches(config), backbone.width());
+        graph.write(file);
+    }
+
+    /** Adds the input to a graph: (N, 3, H, W) at the size of the network, from 0 to 1. */
+    private static Value images(OnnxGraph graph, NetworkConfig config) {
+        Value frames = graph.bytesInput(INPUT, BATCH, "height", "width", 3).transpose(0, 3, 1, 2);
+        return frames.toFloat().resize(config.height(), config.width()).div(graph.constant(255));
     }
 
     /** Writes the whole model, with the names of its classes as a JSON list in its metadata. */
-    public static void write(
-            Path file, NetworkConfig config, FrozenBackbone backbone, SoloHead head, List<String> classes) {
-        new SoloGraph(config, backbone).finish(head, classes).write(file);
-    }
-
-    private OnnxGraph finish(SoloHead head, List<String> classes) {
+    static void write(Path file, NetworkConfig config, FrozenBackbone backbone, SoloHead head, List<String> classes) {
+        OnnxGraph graph = new OnnxGraph("flowcut");
+        Value images = images(graph, config);
+        Value tokens = backbone.export(images, config);
         int count = instances(config);
         int height = config.height() / SoloHead.STRIDE;
         int width = config.width() / SoloHead.STRIDE;
@@ -66,7 +58,7 @@ public final class SoloGraph {
         graph.output(MASKS, masks.reshape(0, count, height, width), BATCH, count, height, width);
         graph.output(CLASSES, found.classes(), BATCH, count, classes.size());
         graph.metadata(CLASSES, Json.COMPACT.valueToTree(classes).toString());
-        return graph;
+        graph.write(file);
     }
 
     /** The number of instances that the outputs have room for. */

@@ -6,11 +6,16 @@ import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.Learner;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Trains a {@link SoloHead} on the tokens of a frozen DINOv2, frame by frame. */
 public final class SoloLearner implements Learner {
@@ -34,26 +40,48 @@ public final class SoloLearner implements Learner {
     /** Share of the steps in which a head that starts from random weights has no DropLoss. */
     private static final double UNTRUSTED = 0.15;
 
-    private final TrainingConfig config;
+    private final NetworkConfig network;
+    private final TrainingLoopConfig loop;
     private final NetworkConfig inference;
     private final List<String> classes;
-    private final TokenEncoder encoder;
+    private final FrozenBackbone backbone;
+    private final ModelRuntime runtime;
     private final EchoedSamples samples;
     private final SoloHead head;
 
-    /** @param encoder closed with this */
-    public SoloLearner(TrainingConfig config, ClipSource clips, TokenEncoder encoder, Scratch scratch) {
-        this.config = config;
-        this.encoder = encoder;
-        inference = clips.inference(config.network());
+    /** Loaded when a sample is first missing in the scratch folder. */
+    private final Supplier<Network<Graph>> encoder = Suppliers.memoize(this::loadBackbone)::get;
+
+    /** @param runtime closed with this */
+    public SoloLearner(
+            TrainingConfig config, ClipSource clips, FrozenBackbone backbone, ModelRuntime runtime, Scratch scratch) {
+        network = config.network();
+        loop = config.loop();
+        this.backbone = backbone;
+        this.runtime = runtime;
+        inference = clips.inference(network);
         classes = clips.classes();
-        samples = new EchoedSamples(clips, encoder::encode, encoder.backbone().digest(), scratch);
-        head = new SoloHead(config.network(), encoder.backbone().width(), classes.size());
+        samples = new EchoedSamples(clips, this::tokens, backbone.digest(), scratch);
+        head = new SoloHead(network, backbone.width(), classes.size());
+    }
+
+    private Network<Graph> loadBackbone() {
+        try (WorkFolder folder = new WorkFolder()) {
+            Path file = folder.path().resolve("backbone.onnx");
+            SoloGraph.writeBackbone(file, network, backbone);
+            return runtime.network("the backbone", file);
+        }
+    }
+
+    /** The tokens (patches, width) of an image (H, W, 3). */
+    private float[] tokens(byte[] rgb) {
+        Function<Graph, List<Tensor>> encode = graph -> graph.run(rgb, 1, network.height(), network.width(), 3);
+        return encoder.get().run("a training image", encode).get(0).values();
     }
 
     @Override
     public Layer start(NDManager manager) {
-        head.start(manager, config.loop().seed());
+        head.start(manager, loop.seed());
         if (pretrained()) {
             Map<String, NDArray> arrays = head.arrays();
             arrays.keySet().removeIf(name -> name.startsWith(SoloHead.CLASSES));
@@ -65,7 +93,6 @@ public final class SoloLearner implements Learner {
     }
 
     private boolean pretrained() {
-        NetworkConfig network = config.network();
         return network.head().equals(NetworkConfig.PRETRAINED)
                 && network.weights().isEmpty()
                 && network.channels() == NetworkConfig.DEFAULT.channels();
@@ -73,31 +100,29 @@ public final class SoloLearner implements Learner {
 
     @Override
     public MaskLoss.Terms loss(Pass pass, long position, SplittableRandom random) {
-        List<EncodedSample> batch = samples.batch(position, config.loop().batch());
-        NetworkConfig network = config.network();
+        List<EncodedSample> batch = samples.batch(position, loop.batch());
+        NDManager manager = pass.manager();
         NDArray images = stacked(
                         batch,
-                        sample -> pass.manager()
-                                .create(ByteBuffer.wrap(sample.rgb()), new Shape(sample.rgb().length), DataType.UINT8))
+                        sample -> manager.create(
+                                ByteBuffer.wrap(sample.rgb()), new Shape(sample.rgb().length), DataType.UINT8))
                 .reshape(batch.size(), network.height(), network.width(), 3)
                 .toType(DataType.FLOAT32, false)
                 .divi(255)
                 .transpose(0, 3, 1, 2);
-        NDArray tokens = stacked(batch, sample -> pass.manager().create(sample.tokens()))
-                .reshape(batch.size(), -1, encoder.backbone().width());
-        TrainingLoopConfig loop = config.loop();
+        NDArray tokens =
+                stacked(batch, sample -> manager.create(sample.tokens())).reshape(batch.size(), -1, backbone.width());
         boolean trusted = pretrained() || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
         return SoloLoss.of(head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
     }
 
     /** (B, 1, width): the factor of each channel. */
     private NDArray dropout(Pass pass, SplittableRandom random) {
-        float[] factors = new float[config.loop().batch() * encoder.backbone().width()];
+        float[] factors = new float[loop.batch() * backbone.width()];
         for (int i = 0; i < factors.length; i++) {
             factors[i] = random.nextDouble() < DROPOUT ? 0 : (float) (1 / (1 - DROPOUT));
         }
-        return pass.constant(
-                factors, config.loop().batch(), 1, encoder.backbone().width());
+        return pass.constant(factors, loop.batch(), 1, backbone.width());
     }
 
     /** The result lies in the engine's own memory; see {@link EngineArrays}. */
@@ -107,15 +132,14 @@ public final class SoloLearner implements Learner {
 
     @Override
     public void export(Path folder, long step) {
-        int seed = config.loop().seed();
-        new ModelDescription(
-                        ModelDescription.GRAPH_FORMAT, inference, 1, "RGB bytes of any size", "", step, seed, classes)
+        String input = "RGB bytes of any size";
+        new ModelDescription(ModelDescription.GRAPH_FORMAT, inference, 1, input, "", step, loop.seed(), classes)
                 .write(folder);
-        SoloGraph.write(folder.resolve(ModelDescription.GRAPH), inference, encoder.backbone(), head, classes);
+        SoloGraph.write(folder.resolve(ModelDescription.GRAPH), inference, backbone, head, classes);
     }
 
     @Override
     public void close() {
-        encoder.close();
+        runtime.close();
     }
 }

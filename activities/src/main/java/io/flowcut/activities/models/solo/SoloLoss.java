@@ -3,15 +3,17 @@ package io.flowcut.activities.models.solo;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
-import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.solo.EncodedSample.Target;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -61,7 +63,7 @@ final class SoloLoss {
 
     private static final int CELLS = SoloHead.PATCH / SoloHead.STRIDE;
 
-    private final int batch;
+    private final SoloHead.Output<NDArray> output;
     private final int patches;
     private final int classCount;
     private final int width;
@@ -80,98 +82,88 @@ final class SoloLoss {
     private final float[] from;
 
     private final float[] to;
-    private final long[] chosen;
-    private final float[] masks;
-    private final float[] maskWeights;
-
-    /** What turns the mean over the pixels of an image into the sum per pixel of the object. */
-    private final float[] perArea;
-
-    private int objectCount;
-    private int maskCount;
 
     /**
-     * Where an object is.
+     * An object, and where it is.
      *
      * @param covered for each patch, what the object covers of it, relative to its best patch
      * @param on the patches that are on it
      * @param box in pixels of the masks
      */
-    private record Extent(float[] covered, int[] on, Box box) {}
+    private record Extent(Target target, float[] covered, int[] on, Box box) {
 
-    private SoloLoss(Shape classes, Shape features) {
-        batch = (int) classes.get(0);
-        patches = (int) classes.get(1);
-        classCount = (int) classes.get(2);
-        width = (int) features.get(3);
-        pixels = (int) features.get(2) * width;
-        objectness = new float[batch * patches];
-        patchWeights = new float[batch * patches];
+        float weight() {
+            return target.score() >= 1 ? CORRECTED_WEIGHT : 1;
+        }
+    }
+
+    private SoloLoss(SoloHead.Output<NDArray> output) {
+        this.output = output;
+        patches = (int) output.classes().size(1);
+        classCount = (int) output.classes().size(2);
+        width = (int) output.features().size(3);
+        pixels = (int) output.features().size(2) * width;
+        int all = (int) output.objectness().size();
+        objectness = new float[all];
+        patchWeights = new float[all];
         Arrays.fill(patchWeights, 1);
-        quality = new float[batch * patches];
-        shares = new float[batch * patches];
-        classWeights = new float[batch * patches * classCount];
-        from = new float[2 * batch * patches];
-        to = new float[2 * batch * patches];
-        chosen = new long[batch * MASKS];
-        masks = new float[batch * MASKS * pixels];
-        maskWeights = new float[batch * MASKS];
-        perArea = new float[batch * MASKS];
+        quality = new float[all];
+        shares = new float[all];
+        classWeights = new float[all * classCount];
+        from = new float[2 * all];
+        to = new float[2 * all];
     }
 
     /**
      * @param trusted whether the head has learned enough for DropLoss
      * @param random chooses the patches whose masks are compared
      */
-    public static MaskLoss.Terms of(
+    static MaskLoss.Terms of(
             SoloHead.Output<NDArray> output, List<EncodedSample> samples, boolean trusted, SplittableRandom random) {
-        SoloLoss loss =
-                new SoloLoss(output.classes().getShape(), output.features().getShape());
+        SoloLoss loss = new SoloLoss(output);
         float[] predicted = output.objectness().toFloatArray();
+        List<List<Extent>> extents = new ArrayList<>();
         for (int image = 0; image < samples.size(); image++) {
-            List<Target> targets = samples.get(image).targets();
-            List<Extent> extents = targets.stream().map(loss::extent).toList();
-            loss.assignPatches(image, targets, extents);
-            loss.assignMasks(image, targets, extents, random);
-            if (trusted && !samples.get(image).complete()) {
-                loss.drop(image, extents, predicted, samples.get(image).tokens());
+            EncodedSample sample = samples.get(image);
+            extents.add(sample.targets().stream().map(loss::extent).toList());
+            loss.assignPatches(image, extents.get(image));
+            if (trusted && !sample.complete()) {
+                loss.drop(image, extents.get(image), predicted, sample.tokens());
             }
         }
-        return loss.compare(output);
+        NDList all =
+                new NDList(loss.detection(extents.stream().mapToInt(List::size).sum()));
+        NDArray terms =
+                NDArrays.stack(all.addAll(loss.maskTerms(extents, random))).reshape(3, 1);
+        return new MaskLoss.Terms(terms.sum(), terms.stopGradient());
     }
 
     private Extent extent(Target target) {
+        byte[] coverage = target.coverage();
         float[] covered = new float[patches];
-        float most = 0;
         int fullest = 0;
         for (int pixel = 0; pixel < pixels; pixel++) {
-            int patch = pixel / width / CELLS * (width / CELLS) + pixel % width / CELLS;
-            covered[patch] += target.coverage()[pixel];
-            most = Math.max(most, covered[patch]);
-            fullest = Math.max(fullest, target.coverage()[pixel]);
+            covered[pixel / width / CELLS * (width / CELLS) + pixel % width / CELLS] += coverage[pixel];
+            fullest = Math.max(fullest, coverage[pixel]);
         }
+        float most = Floats.max(covered);
         for (int patch = 0; patch < patches; patch++) {
             covered[patch] /= most;
         }
+        int[] on = IntStream.range(0, patches)
+                .filter(patch -> covered[patch] > ON_OBJECT)
+                .toArray();
         // The box leaves out the pixels that the object hardly reaches into.
         int least = fullest / 4;
         Box all = new Box(0, 0, width, pixels / width);
-        return new Extent(
-                covered,
-                IntStream.range(0, patches)
-                        .filter(patch -> covered[patch] > ON_OBJECT)
-                        .toArray(),
-                BinaryMask.where(all.width(), all.height(), all, pixel -> target.coverage()[pixel] > least)
-                        .box()
-                        .orElseThrow());
+        BinaryMask body = BinaryMask.where(width, all.height(), all, pixel -> coverage[pixel] > least);
+        return new Extent(target, covered, on, body.box().orElseThrow());
     }
 
     /** A patch that is on two objects goes to the one that needs it more. */
-    private void assignPatches(int image, List<Target> targets, List<Extent> extents) {
+    private void assignPatches(int image, List<Extent> extents) {
         float[] best = new float[patches];
-        for (int k = 0; k < targets.size(); k++) {
-            Target target = targets.get(k);
-            Extent extent = extents.get(k);
+        for (Extent extent : extents) {
             int count = extent.on().length;
             for (int patch : extent.on()) {
                 if (extent.covered()[patch] <= best[patch]) {
@@ -180,104 +172,93 @@ final class SoloLoss {
                 best[patch] = extent.covered()[patch];
                 int at = image * patches + patch;
                 objectness[at] = 1;
-                patchWeights[at] = weight(target) * Math.max(1, Math.min(HEAVIEST, LEAST_PATCHES / count));
-                quality[at] = (float) target.score();
-                shares[at] = weight(target) / count;
+                patchWeights[at] = extent.weight() * Math.max(1, Math.min(HEAVIEST, LEAST_PATCHES / count));
+                quality[at] = (float) extent.target().score();
+                shares[at] = extent.weight() / count;
                 Arrays.fill(classWeights, at * classCount, (at + 1) * classCount, 0);
-                classWeights[at * classCount + target.category()] = shares[at];
+                classWeights[at * classCount + extent.target().category()] = shares[at];
                 from[2 * at] = (float) extent.box().top() / CELLS;
                 from[2 * at + 1] = (float) extent.box().left() / CELLS;
                 to[2 * at] = (float) extent.box().bottom() / CELLS;
                 to[2 * at + 1] = (float) extent.box().right() / CELLS;
             }
-            objectCount++;
-        }
-    }
-
-    private void assignMasks(int image, List<Target> targets, List<Extent> extents, SplittableRandom random) {
-        int first = random.nextInt(Math.max(1, targets.size()));
-        int[] owners = IntStream.range(0, targets.size())
-                .flatMap(k -> IntStream.of(extents.get(k).on()).map(patch -> k))
-                .toArray();
-        for (int i = 0; i < MASKS && !targets.isEmpty(); i++) {
-            int k = i < MASKS - BY_AREA ? (first + i) % targets.size() : owners[random.nextInt(owners.length)];
-            int row = image * MASKS + i;
-            int[] on = extents.get(k).on();
-            chosen[row] = on[random.nextInt(on.length)];
-            maskWeights[row] = weight(targets.get(k));
-            maskCount++;
-            byte[] coverage = targets.get(k).coverage();
-            float area = LEAST_AREA;
-            for (int pixel = 0; pixel < pixels; pixel++) {
-                masks[row * pixels + pixel] = (float) coverage[pixel] / EncodedSample.FULL;
-                area += masks[row * pixels + pixel];
-            }
-            perArea[row] = pixels / area;
         }
     }
 
     private void drop(int image, List<Extent> extents, float[] predicted, float[] tokens) {
-        double[] likeness =
-                ObjectLikeness.of(tokens, Arrays.copyOfRange(objectness, image * patches, (image + 1) * patches));
+        int first = image * patches;
+        double[] likeness = ObjectLikeness.of(tokens, Arrays.copyOfRange(objectness, first, first + patches));
         IntStream.range(0, patches)
-                .filter(patch -> predicted[image * patches + patch] > CONFIDENT || likeness[patch] > ALIKE)
+                .filter(patch -> predicted[first + patch] > CONFIDENT || likeness[patch] > ALIKE)
                 .filter(patch -> extents.stream().allMatch(extent -> extent.covered()[patch] == 0))
-                .forEach(patch -> patchWeights[image * patches + patch] = 0);
+                .forEach(patch -> patchWeights[first + patch] = 0);
     }
 
-    private static float weight(Target target) {
-        return target.score() >= 1 ? CORRECTED_WEIGHT : 1;
-    }
-
-    private MaskLoss.Terms compare(SoloHead.Output<NDArray> output) {
-        NDManager manager = output.kernels().getManager();
-        Shape perPatch = new Shape(batch, patches, 1);
+    /** The sum of the terms of objectness, class, box and quality. */
+    private NDArray detection(int objectCount) {
         int objects = Math.max(1, objectCount);
-        NDArray found = MaskLoss.crossEntropy(output.objectness(), EngineArrays.create(manager, objectness, perPatch));
-        NDArray detection = weighted(found, patchWeights, OBJECTNESS_WEIGHT / (batch * patches))
+        NDArray found = MaskLoss.crossEntropy(output.objectness(), like(output.objectness(), objectness));
+        NDArray sum = weighted(found, patchWeights, OBJECTNESS_WEIGHT / objectness.length)
                 .sub(weighted(output.classes().logSoftmax(2), classWeights, CLASS_WEIGHT / objects));
-        NDArray expected = EngineArrays.create(manager, quality, perPatch);
+        NDArray expected = like(output.quality(), quality);
         if (output.boxes().isPresent()) {
-            Overlap overlap = overlap(output.boxes().get());
-            detection = detection.add(weighted(overlap.generalised().neg().add(1), shares, BOX_WEIGHT / objects));
-            expected = expected.sqrt().mul(overlap.iou().stopGradient());
+            SoloHead.Boxes<NDArray> boxes = output.boxes().get();
+            NDArray trueFrom = like(boxes.from(), from);
+            NDArray trueTo = like(boxes.to(), to);
+            NDArray shared = area(boxes.from().maximum(trueFrom), boxes.to().minimum(trueTo));
+            NDArray union =
+                    area(boxes.from(), boxes.to()).add(area(trueFrom, trueTo)).sub(shared);
+            NDArray hull = area(boxes.from().minimum(trueFrom), boxes.to().maximum(trueTo));
+            NDArray iou = shared.div(union);
+            // The generalised IoU (Rezatofighi et al., CVPR 2019) also has a gradient where boxes do not meet.
+            NDArray generalised = iou.sub(hull.sub(union).div(hull));
+            sum = sum.add(weighted(generalised.neg().add(1), shares, BOX_WEIGHT / objects));
+            expected = expected.sqrt().mul(iou.stopGradient());
         }
-        detection = detection.add(
-                weighted(MaskLoss.crossEntropy(output.quality(), expected), shares, QUALITY_WEIGHT / objects));
-
-        long kernel = output.kernels().getShape().get(2);
-        NDArray rows =
-                EngineArrays.create(manager, chosen, new Shape(batch, MASKS, 1)).broadcast(batch, MASKS, kernel);
-        NDArray logits = EngineArrays.atLeast(
-                output.kernels().gather(rows, 1).matMul(output.features().reshape(batch, kernel, pixels)),
-                LOWEST_LOGIT);
-        NDArray truth = EngineArrays.create(manager, masks, logits.getShape());
-        int count = Math.max(1, maskCount);
-        // Small objects count as much as large ones. The logarithm keeps a mask that is far off from outweighing the
-        // rest.
-        NDArray errors = MaskLoss.crossEntropy(logits, truth)
-                .mul(EngineArrays.create(manager, perArea, new Shape(batch, MASKS)));
-        NDArray entropy = weighted(errors.add(1).log(), maskWeights, MASK_WEIGHT / count);
-        NDArray dice = weighted(MaskLoss.dice(logits, truth), maskWeights, MaskLoss.DICE_WEIGHT / count);
-
-        NDArray terms = NDArrays.stack(new NDList(detection, entropy, dice)).reshape(3, 1);
-        return new MaskLoss.Terms(terms.sum(), terms.stopGradient());
+        return sum.add(weighted(MaskLoss.crossEntropy(output.quality(), expected), shares, QUALITY_WEIGHT / objects));
     }
 
-    /** Each (B, P, 1). The generalised IoU (Rezatofighi et al., CVPR 2019) also has a gradient where boxes do not meet. */
-    private record Overlap(NDArray iou, NDArray generalised) {}
-
-    private Overlap overlap(SoloHead.Boxes<NDArray> boxes) {
-        NDArray trueFrom = EngineArrays.create(
-                boxes.from().getManager(), from, boxes.from().getShape());
-        NDArray trueTo =
-                EngineArrays.create(boxes.to().getManager(), to, boxes.to().getShape());
-        NDArray shared = area(boxes.from().maximum(trueFrom), boxes.to().minimum(trueTo));
-        NDArray union =
-                area(boxes.from(), boxes.to()).add(area(trueFrom, trueTo)).sub(shared);
-        NDArray hull = area(boxes.from().minimum(trueFrom), boxes.to().maximum(trueTo));
-        NDArray iou = shared.div(union);
-        return new Overlap(iou, iou.sub(hull.sub(union).div(hull)));
+    /** Cross entropy and dice of the masks of random patches. */
+    private NDList maskTerms(List<List<Extent>> images, SplittableRandom random) {
+        int batch = images.size();
+        long[] chosen = new long[batch * MASKS];
+        float[] masks = new float[chosen.length * pixels];
+        float[] weights = new float[chosen.length];
+        // Turns the mean over the pixels of an image into the sum per pixel of the object.
+        float[] perArea = new float[chosen.length];
+        int count = 0;
+        for (int image = 0; image < batch; image++) {
+            List<Extent> extents = images.get(image);
+            int first = random.nextInt(Math.max(1, extents.size()));
+            List<Extent> byArea = new ArrayList<>();
+            extents.forEach(extent -> byArea.addAll(Collections.nCopies(extent.on().length, extent)));
+            for (int i = 0; i < MASKS && !extents.isEmpty(); i++, count++) {
+                Extent extent = i < MASKS - BY_AREA
+                        ? extents.get((first + i) % extents.size())
+                        : byArea.get(random.nextInt(byArea.size()));
+                int row = image * MASKS + i;
+                chosen[row] = extent.on()[random.nextInt(extent.on().length)];
+                weights[row] = extent.weight();
+                float area = LEAST_AREA;
+                for (int pixel = 0; pixel < pixels; pixel++) {
+                    masks[row * pixels + pixel] = (float) extent.target().coverage()[pixel] / EncodedSample.FULL;
+                    area += masks[row * pixels + pixel];
+                }
+                perArea[row] = pixels / area;
+            }
+        }
+        NDArray kernels = output.kernels();
+        NDArray rows = EngineArrays.create(kernels.getManager(), chosen, new Shape(batch, MASKS, 1));
+        NDArray products = kernels.gather(rows.broadcast(batch, MASKS, kernels.size(2)), 1)
+                .matMul(output.features().reshape(batch, -1, pixels));
+        NDArray logits = EngineArrays.atLeast(products, LOWEST_LOGIT);
+        NDArray truth = like(logits, masks);
+        NDArray entropy = MaskLoss.crossEntropy(logits, truth);
+        // Small objects count as much as large ones. The logarithm keeps a bad mask from outweighing the rest.
+        NDArray errors = entropy.mul(like(entropy, perArea)).add(1).log();
+        return new NDList(
+                weighted(errors, weights, MASK_WEIGHT / Math.max(1, count)),
+                weighted(MaskLoss.dice(logits, truth), weights, MaskLoss.DICE_WEIGHT / Math.max(1, count)));
     }
 
     private static NDArray area(NDArray from, NDArray to) {
@@ -286,7 +267,11 @@ final class SoloLoss {
     }
 
     private static NDArray weighted(NDArray values, float[] weights, double factor) {
-        NDArray each = EngineArrays.create(values.getManager(), weights, values.getShape());
-        return EngineArrays.scale(values.mul(each).sum(), factor);
+        return EngineArrays.scale(values.mul(like(values, weights)).sum(), factor);
+    }
+
+    /** Numbers as an array of another one's shape. */
+    private static NDArray like(NDArray other, float[] values) {
+        return EngineArrays.create(other.getManager(), values, other.getShape());
     }
 }

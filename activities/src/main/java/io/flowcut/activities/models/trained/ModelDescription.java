@@ -5,8 +5,8 @@ import static io.flowcut.workflows.error.FlowCutException.missingModel;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -51,10 +51,6 @@ public record ModelDescription(
     /** Of a graph whose masks are a label image. */
     public static final int SCENE_FORMAT = 5;
 
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .enable(SerializationFeature.INDENT_OUTPUT)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-
     public ModelDescription {
         classes = classes == null ? List.of() : List.copyOf(classes);
     }
@@ -68,9 +64,9 @@ public record ModelDescription(
         Path file = folder.resolve(FILE);
         try {
             Files.createDirectories(folder);
-            JSON.writeValue(file.toFile(), this);
+            Json.READABLE.writeValue(file.toFile(), this);
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be written", e);
+            throw FlowCutException.storage(file, "cannot be written", e);
         }
     }
 
@@ -81,12 +77,11 @@ public record ModelDescription(
             throw missingModel(folder, "no trained model: it has no " + FILE);
         }
         try {
-            ModelDescription description = JSON.readValue(file.toFile(), ModelDescription.class);
+            ObjectReader reader = Json.COMPACT.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+            ModelDescription description = reader.readValue(file.toFile(), ModelDescription.class);
             if (description.format() < FORMAT || description.format() > SCENE_FORMAT) {
-                throw missingModel(
-                        file,
-                        "format " + description.format() + " is not known; known: " + FORMAT + " to " + SCENE_FORMAT
-                                + "; train the model again");
+                String known = "known: " + FORMAT + " to " + SCENE_FORMAT + "; train the model again";
+                throw missingModel(file, "format " + description.format() + " is not known; " + known);
             }
 
             return description;

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.trained;
 
+import io.flowcut.activities.image.RgbImage;
 import java.util.Arrays;
 
 /**
@@ -33,6 +34,15 @@ public final class Resampler {
         this.sourceWidth = sourceWidth;
         this.channels = channels;
         sum = new float[across.length() * channels];
+    }
+
+    /** An image at another size; itself at its own. */
+    public static RgbImage resize(RgbImage image, int width, int height) {
+        if (width == image.width() && height == image.height()) {
+            return image;
+        }
+        Resampler resampler = new Resampler(image.width(), image.height(), width, height, 3);
+        return new RgbImage(width, height, resampler.process(image.pixels()));
     }
 
     /** Resizes a whole image: rows from the top, {@code channels} unsigned bytes a pixel. */
@@ -128,22 +138,30 @@ public final class Resampler {
             int[] first = new int[result];
             int[] offsets = new int[result + 1];
             float[] weights = new float[result * ((int) Math.ceil(step) + 2)];
-            int used = 0;
             for (int i = 0; i < result; i++) {
-                int at = mirrored ? result - 1 - i : i;
-                double low = start + at * step;
+                double low = start + (mirrored ? result - 1 - i : i) * step;
                 double middle = low + step / 2;
-                offsets[i] = used;
-                if (middle < 0 || middle >= source) {
-                    continue;
+                boolean inside = middle >= 0 && middle < source;
+                int used = offsets[i];
+                if (inside && step > 1) {
+                    double from = Math.max(low, 0);
+                    double to = Math.min(low + step, source);
+                    first[i] = (int) from;
+                    for (int at = first[i]; at < to; at++) {
+                        double covered = Math.min(at + 1, to) - Math.max(at, from);
+                        weights[used++] = (float) (covered / (to - from));
+                    }
+                } else if (inside) {
+                    double at = Math.max(0, Math.min(source - 1.0, middle - 0.5));
+                    first[i] = (int) at;
+                    float share = (float) (at - first[i]);
+                    weights[used++] = 1 - share;
+                    if (share > 0) {
+                        weights[used++] = share;
+                    }
                 }
-                if (step > 1) {
-                    used = box(source, low, low + step, i, first, weights, used);
-                } else {
-                    used = interpolate(source, middle - 0.5, i, first, weights, used);
-                }
+                offsets[i + 1] = used;
             }
-            offsets[result] = used;
             return new AxisTaps(first, offsets, weights);
         }
 
@@ -175,31 +193,6 @@ public final class Resampler {
                 offsets[i + 1] = used;
             }
             return new AxisTaps(first, offsets, weights);
-        }
-
-        private static int box(int source, double low, double high, int i, int[] first, float[] weights, int used) {
-            double from = Math.max(low, 0);
-            double to = Math.min(high, source);
-            int next = used;
-            first[i] = (int) from;
-            for (int at = first[i]; at < to; at++) {
-                double covered = Math.min(at + 1, to) - Math.max(at, from);
-                weights[next++] = (float) (covered / (to - from));
-            }
-            return next;
-        }
-
-        private static int interpolate(int source, double at, int i, int[] first, float[] weights, int used) {
-            double inside = Math.max(0, Math.min(source - 1.0, at));
-            int low = (int) inside;
-            float share = (float) (inside - low);
-            int next = used;
-            first[i] = low;
-            weights[next++] = 1 - share;
-            if (share > 0) {
-                weights[next++] = share;
-            }
-            return next;
         }
 
         /** Pixels of the result. */

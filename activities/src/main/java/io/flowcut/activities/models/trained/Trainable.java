@@ -3,8 +3,10 @@ package io.flowcut.activities.models.trained;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.trained.InstanceModel.Summary;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.nio.file.Path;
@@ -32,10 +34,12 @@ public interface Trainable {
     String file();
 
     /** The engine that runs that file. */
-    String engine();
+    default String engine() {
+        return file().equals(ModelDescription.GRAPH) ? Engines.ONNX_RUNTIME : Engines.PYTORCH;
+    }
 
     /** Looks at a model without loading it. */
-    InstanceModel.Summary summary(Path folder, String digest);
+    Summary summary(Path folder, String digest);
 
     /**
      * Loads a model, whose folder may go afterwards.
@@ -43,10 +47,5 @@ public interface Trainable {
      * @param name names it in messages
      * @param objectness gives patch descriptors to a model that needs them
      */
-    InstanceModel open(
-            String name,
-            Path folder,
-            InstanceModel.Summary summary,
-            ModelRuntime runtime,
-            ObjectnessNetwork objectness);
+    InstanceModel open(String name, Path folder, Summary summary, ModelRuntime runtime, ObjectnessNetwork objectness);
 }

@@ -16,6 +16,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -75,11 +76,9 @@ public final class TrainedModels {
     }
 
     private InstanceModel load(String name, List<FileSystem.Entry> state, Summary summary) {
-        return read(
-                name,
-                state,
-                folder -> architecture(folder).open(name, folder, summary, runtime, objectness),
-                InstanceModel::close);
+        Function<Path, InstanceModel> open =
+                folder -> architecture(folder).open(name, folder, summary, runtime, objectness);
+        return read(name, state, open, InstanceModel::close);
     }
 
     /**
@@ -90,7 +89,15 @@ public final class TrainedModels {
     private <T> T read(String name, List<FileSystem.Entry> state, Function<Path, T> reader, Consumer<T> discard) {
         T result;
         try (WorkFolder work = new WorkFolder()) {
-            result = reader.apply(folder(name, work.path()));
+            Optional<Path> local = place(name).path();
+            if (local.isEmpty()) {
+                for (FileSystem.Entry file : state) {
+                    files.copy(
+                            file.location(),
+                            Location.of(work.path()).resolve(file.location().name()));
+                }
+            }
+            result = reader.apply(local.orElse(work.path()));
         } catch (FlowCutException e) {
             throw isUnchanged(state) ? e : replaced(name, e);
         }
@@ -125,19 +132,6 @@ public final class TrainedModels {
         return architecture(place(name)).engine();
     }
 
-    /** The folder with the files of a model; what has none is copied into the given one. */
-    private Path folder(String name, Path work) {
-        Location place = place(name);
-        if (place.path().isEmpty()) {
-            for (FileSystem.Entry file : files(name, place)) {
-                files.copy(
-                        file.location(),
-                        Location.of(work.resolve(file.location().name())));
-            }
-        }
-        return place.path().orElse(work);
-    }
-
     private Location place(String name) {
         try {
             return name.contains("/")
@@ -150,15 +144,12 @@ public final class TrainedModels {
 
     /** The files that inference needs. */
     private List<FileSystem.Entry> files(String name, Location place) {
-        return List.of(
-                file(name, place, ModelDescription.FILE),
-                file(name, place, architecture(place).file()));
-    }
-
-    private FileSystem.Entry file(String name, Location place, String file) {
-        return files.stat(place.resolve(file))
-                .orElseThrow(() ->
-                        missing(name, "no " + file + " in " + place + "; expected a model that flowcut train wrote"));
+        List<FileSystem.Entry> found = new ArrayList<>();
+        for (String file : List.of(ModelDescription.FILE, architecture(place).file())) {
+            String absent = "no " + file + " in " + place + "; expected a model that flowcut train wrote";
+            found.add(files.stat(place.resolve(file)).orElseThrow(() -> missing(name, absent)));
+        }
+        return found;
     }
 
     /** The first one whose file is there, or else the last. */

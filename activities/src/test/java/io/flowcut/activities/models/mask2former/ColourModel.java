@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.mask2former;
 
 import io.flowcut.activities.models.trained.ClipFrames;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -53,21 +54,21 @@ public final class ColourModel implements VideoMaskModel {
     }
 
     @Override
-    public List<ClipPrediction> predict(List<ClipFrames> batch) {
+    public List<List<ClipObject>> predict(List<ClipFrames> batch) {
         largestBatch = Math.max(largestBatch, batch.size());
         return batch.stream().map(clip -> predict(clip.rgb())).toList();
     }
 
-    private ClipPrediction predict(byte[] rgb) {
+    private List<ClipObject> predict(byte[] rgb) {
         int frames = rgb.length / (3 * height * width);
         int h = height / REDUCTION;
         int w = width / REDUCTION;
-        float[] logits = new float[QUERIES * frames * h * w];
-        float[] scores = new float[QUERIES];
+        List<ClipObject> queries = new ArrayList<>();
         boolean swapped = clips++ % 2 == 1;
         for (int query = 0; query < QUERIES; query++) {
             int colour = query == 2 ? 2 : swapped ? 1 - query : query;
-            scores[query] = colour == 0 ? 0.95f : colour == 1 ? 0.9f : 0.01f;
+            float[] logits = new float[frames * h * w];
+            queries.add(new ClipObject(colour == 0 ? 0.95f : colour == 1 ? 0.9f : 0.01f, h, w, logits));
             for (int i = 0; i < frames * h * w; i++) {
                 int t = i / (h * w);
                 int y = i % (h * w) / w;
@@ -78,10 +79,10 @@ public final class ColourModel implements VideoMaskModel {
                     sum += rgb[3 * at + (colour == 0 ? 0 : 2)] & 0xff;
                 }
                 float inside = sum / (255f * REDUCTION * REDUCTION);
-                logits[query * frames * h * w + i] = colour == 2 ? -5 : 8 * (inside - 0.5f);
+                logits[i] = colour == 2 ? -5 : 8 * (inside - 0.5f);
             }
         }
-        return new ClipPrediction(QUERIES, frames, h, w, scores, logits);
+        return queries;
     }
 
     @Override

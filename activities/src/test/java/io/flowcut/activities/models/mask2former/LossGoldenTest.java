@@ -3,7 +3,6 @@ package io.flowcut.activities.models.mask2former;
 import ai.djl.Device;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
-import ai.djl.ndarray.types.Shape;
 import ai.djl.pytorch.jni.JniUtils;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.Engines;
@@ -38,9 +37,9 @@ class LossGoldenTest {
     void samplesBetweenPixelsAndOutsideThePicture() {
         TorchGolden golden = new TorchGolden("points", manager);
         NDArray pictures = golden.leaf("in.pictures");
-        NDArray offsets = manager.create(new long[] {0, 35, 70}, new Shape(3, 1));
-        NDArray values =
-                new PointSampler(golden.array("in.x"), golden.array("in.y"), 5, 7).sample(pictures.flatten(), offsets);
+        long[][] all = {{0, 1, 2}};
+        NDArray values = PointSampler.sample(pictures, all, golden.array("in.x"), golden.array("in.y"))
+                .squeeze(0);
         golden.same("out.values", values);
         TorchGolden.backward(golden.pulled("values", values));
         golden.same("grad.pictures", pictures.getGradient());

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.mask2former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -86,12 +87,15 @@ class ObjectFilterTest {
     }
 
     private static List<String> filtered(String[] masks, float... scores) {
-        float[] logits = new float[masks.length * masks[0].length()];
-        for (int i = 0; i < logits.length; i++) {
-            logits[i] = masks[i / masks[0].length()].charAt(i % masks[0].length()) == '#' ? 7 : -7;
+        List<ClipObject> queries = new ArrayList<>();
+        for (int query = 0; query < masks.length; query++) {
+            float[] logits = new float[masks[query].length()];
+            for (int i = 0; i < logits.length; i++) {
+                logits[i] = masks[query].charAt(i) == '#' ? 7 : -7;
+            }
+            queries.add(new ClipObject(scores[query], 1, logits.length, logits));
         }
-        ClipPrediction prediction = new ClipPrediction(masks.length, 1, 1, masks[0].length(), scores, logits);
         return new ObjectFilter(SURE)
-                .process(prediction).stream().map(ObjectFilterTest::mask).toList();
+                .process(queries).stream().map(ObjectFilterTest::mask).toList();
     }
 }

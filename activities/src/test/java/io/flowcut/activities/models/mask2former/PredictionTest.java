@@ -109,9 +109,9 @@ class PredictionTest {
     @Test
     void aFrameIsSeenTogetherWithTheOneBeforeHoweverManyAreAskedForAtATime() {
         try (ModelRuntime runtime = runtime();
-                PredictStep<ClipPredictor.Clip> step = step(models(runtime), 1);
-                PredictStep<ClipPredictor.Clip> same = step(models(runtime), 3)) {
-            List<ClipPredictor.Clip> clips = new ArrayList<>();
+                PredictStep<ClipModel.Clip> step = step(models(runtime), 1);
+                PredictStep<ClipModel.Clip> same = step(models(runtime), 3)) {
+            List<ClipModel.Clip> clips = new ArrayList<>();
             for (int t = 0; t < FRAMES; t++) {
                 clips.add(same.read(t));
                 assertThat(clips.get(t).pictures().rgb()).hasSize((int) same.bytes());
@@ -131,7 +131,7 @@ class PredictionTest {
         }
     }
 
-    private PredictStep<ClipPredictor.Clip> step(TrainedModels models, int batch) {
+    private PredictStep<ClipModel.Clip> step(TrainedModels models, int batch) {
         Lease<InstanceModel> lease = models.find(config.model()).open();
         ClipModel opened = (ClipModel) lease.model();
         FrameSource source = VideoIndex.open(video, storage);

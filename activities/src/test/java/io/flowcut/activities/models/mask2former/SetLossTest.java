@@ -7,6 +7,9 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.trained.ClipFrames;
+import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,13 +37,17 @@ class SetLossTest {
             }
             Predictions predictions = new Predictions(
                     manager.create(new float[] {3, 0, 3, 0}, new Shape(1, 1, 2, 2)),
-                    manager.create(logits),
-                    new Shape(1, 1, 1, 2, 8, 8));
+                    manager.create(logits, new Shape(1, 1, 1, 2, 8, 8)));
             for (boolean complete : List.of(false, true)) {
-                ClipTargets targets =
-                        new ClipTargets(1, 8, 8, new int[] {1}, BitSet.valueOf(new long[] {complete ? 1 : 0}), left);
+                ClipFrames frames = new ClipFrames(new byte[3 * 64], new byte[0]);
+                TrainingClip clip = new TrainingClip(
+                        1, 8, 8, frames, List.of(new ClipSource.ObjectLabel("left", 1)), new byte[64], complete);
                 BitSet spared = new ClipMatcher(200)
-                        .match(predictions, targets, manager.create(left), new SplittableRandom(1))
+                        .match(
+                                predictions,
+                                List.of(clip),
+                                manager.create(left, new Shape(1, 1, 8, 8)),
+                                new SplittableRandom(1))
                         .unknown();
                 assertThat(spared.get(1)).isEqualTo(!complete);
             }

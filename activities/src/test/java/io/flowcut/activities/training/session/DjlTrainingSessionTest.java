@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
-import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.ClipObject;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
@@ -186,28 +187,34 @@ class DjlTrainingSessionTest {
         byte[] first = clips().clip(0).pictures().rgb();
         byte[] second = clips().clip(1).pictures().rgb();
         try (DjlVideoMaskModel model = DjlVideoMaskModel.load(folder, Runtimes.pyTorch())) {
-            List<ClipPrediction> both = model.predict(List.of(clip(first), clip(second)));
-            ClipPrediction alone = model.predict(List.of(clip(second))).get(0);
-            assertThat(alone.queries()).isEqualTo(5);
-            assertThat(alone.height()).isEqualTo(TinyTraining.HEIGHT / 2);
-            for (float score : alone.scores()) {
-                assertThat(score).isBetween(0f, 1f);
+            List<List<ClipObject>> both = model.predict(List.of(clip(first), clip(second)));
+            List<ClipObject> alone = model.predict(List.of(clip(second))).get(0);
+            assertThat(alone).hasSize(5);
+            assertThat(alone.get(0).height()).isEqualTo(TinyTraining.HEIGHT / 2);
+            for (ClipObject query : alone) {
+                assertThat(query.score()).isBetween(0f, 1f);
             }
-            assertThat(distance(both.get(1).maskLogits(), alone.maskLogits())).isLessThan(1e-3);
-            assertThat(distance(both.get(0).maskLogits(), alone.maskLogits())).isGreaterThan(1e-3);
+            assertThat(distance(logits(both.get(1)), logits(alone))).isLessThan(1e-3);
+            assertThat(distance(logits(both.get(0)), logits(alone))).isGreaterThan(1e-3);
             // A clip of another length, and a single frame.
             byte[] longer = Arrays.copyOf(first, 2 * first.length);
             System.arraycopy(second, 0, longer, first.length, second.length);
-            assertThat(model.predict(List.of(clip(longer))).get(0).frames()).isEqualTo(4);
-            assertThat(model.predict(List.of(clip(Arrays.copyOf(first, first.length / 2))))
-                            .get(0)
-                            .frames())
-                    .isEqualTo(1);
+            assertThat(frames(model, longer)).isEqualTo(4);
+            assertThat(frames(model, Arrays.copyOf(first, first.length / 2))).isEqualTo(1);
         }
         Files.writeString(folder.resolve("model.json"), "{}");
         assertThatThrownBy(() -> DjlVideoMaskModel.load(folder, Runtimes.pyTorch()))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("model.json");
+    }
+
+    private static int frames(DjlVideoMaskModel model, byte[] rgb) {
+        ClipObject query = model.predict(List.of(clip(rgb))).get(0).get(0);
+        return query.logits().length / (query.height() * query.width());
+    }
+
+    private static float[] logits(List<ClipObject> queries) {
+        return Floats.concat(queries.stream().map(ClipObject::logits).toArray(float[][]::new));
     }
 
     private static double distance(float[] one, float[] other) {

@@ -2,7 +2,7 @@ package io.flowcut.activities.training.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.models.mask2former.ClipPrediction;
+import io.flowcut.activities.models.mask2former.ClipObject;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
@@ -53,7 +53,7 @@ class OverfitTest {
         try (DjlVideoMaskModel model = DjlVideoMaskModel.load(folder, Runtimes.pyTorch())) {
             for (int i = 0; i < CLIPS; i++) {
                 TrainingClip clip = clips.clip(i);
-                ClipPrediction prediction =
+                List<ClipObject> prediction =
                         model.predict(List.of(clip.pictures())).get(0);
                 for (int k = 0; k < clip.instances(); k++) {
                     sum += best(clip, k, prediction);
@@ -65,25 +65,24 @@ class OverfitTest {
     }
 
     /** The best IoU of an object over all frames with a query that is rather an object than none. */
-    private static double best(TrainingClip clip, int instance, ClipPrediction prediction) {
+    private static double best(TrainingClip clip, int instance, List<ClipObject> prediction) {
         double best = 0;
-        for (int query = 0; query < prediction.queries(); query++) {
-            if (prediction.scores()[query] > 0.5) {
-                best = Math.max(best, iou(clip, instance, prediction, query));
+        for (ClipObject query : prediction) {
+            if (query.score() > 0.5) {
+                best = Math.max(best, iou(clip, instance, query));
             }
         }
         return best;
     }
 
-    private static double iou(TrainingClip clip, int instance, ClipPrediction prediction, int query) {
+    private static double iou(TrainingClip clip, int instance, ClipObject query) {
         int common = 0;
         int either = 0;
         for (int t = 0; t < clip.frames(); t++) {
             for (int y = 0; y < clip.height(); y++) {
                 for (int x = 0; x < clip.width(); x++) {
                     boolean truth = clip.masks()[clip.maskOffset(instance, t) + y * clip.width() + x] > 0;
-                    boolean found =
-                            logit(prediction, query, t, (x + 0.5) / clip.width(), (y + 0.5) / clip.height()) > 0;
+                    boolean found = logit(query, t, (x + 0.5) / clip.width(), (y + 0.5) / clip.height()) > 0;
                     common += truth && found ? 1 : 0;
                     either += truth || found ? 1 : 0;
                 }
@@ -93,17 +92,17 @@ class OverfitTest {
     }
 
     /** The logit at a place from 0 to 1, between the logits around it. */
-    private static double logit(ClipPrediction prediction, int query, int frame, double x, double y) {
-        double column = Math.max(0, Math.min(prediction.width() - 1.0, x * prediction.width() - 0.5));
-        double row = Math.max(0, Math.min(prediction.height() - 1.0, y * prediction.height() - 0.5));
-        int left = Math.min(prediction.width() - 2, (int) column);
-        int top = Math.min(prediction.height() - 2, (int) row);
+    private static double logit(ClipObject query, int frame, double x, double y) {
+        double column = Math.max(0, Math.min(query.width() - 1.0, x * query.width() - 0.5));
+        double row = Math.max(0, Math.min(query.height() - 1.0, y * query.height() - 0.5));
+        int left = Math.min(query.width() - 2, (int) column);
+        int top = Math.min(query.height() - 2, (int) row);
         double right = column - left;
         double bottom = row - top;
-        int at = prediction.maskOffset(query, frame) + top * prediction.width() + left;
-        float[] logits = prediction.maskLogits();
+        int at = (frame * query.height() + top) * query.width() + left;
+        float[] logits = query.logits();
         double upper = (1 - right) * logits[at] + right * logits[at + 1];
-        double lower = (1 - right) * logits[at + prediction.width()] + right * logits[at + prediction.width() + 1];
+        double lower = (1 - right) * logits[at + query.width()] + right * logits[at + query.width() + 1];
         return (1 - bottom) * upper + bottom * lower;
     }
 }

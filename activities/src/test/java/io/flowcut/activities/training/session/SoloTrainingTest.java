@@ -16,7 +16,6 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.FrozenBackbone;
 import io.flowcut.activities.models.solo.SoloLearner;
-import io.flowcut.activities.models.solo.TokenEncoder;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -76,8 +75,7 @@ class SoloTrainingTest {
 
     private void train(int steps, String scratch, Consumer<DjlTrainingSession> work) {
         TrainingConfig config = Configs.dinov2(RedBoxes.HEIGHT, RedBoxes.WIDTH, steps);
-        TokenEncoder encoder = new TokenEncoder(
-                config.network(), FrozenBackbone.shipped(), new ModelRuntime(new ModelCache(folder), "cpu", 1));
+        ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 1);
         try (ClipSource clips = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS);
                 DjlTrainingSession session = DjlTrainingSession.open(
                         new Engines(1),
@@ -85,7 +83,8 @@ class SoloTrainingTest {
                         new SoloLearner(
                                 config,
                                 clips,
-                                encoder,
+                                FrozenBackbone.shipped(),
+                                runtime,
                                 new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
                         ComputeDevice.CPU,
                         type)) {
