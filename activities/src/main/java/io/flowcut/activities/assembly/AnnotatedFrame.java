@@ -6,6 +6,7 @@ import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record AnnotatedFrame(
         int index,
         String file,
-        SortedMap<Long, Segment.SegmentObject> objects,
+        SortedMap<Long, SegmentObject> objects,
         @Nullable Rle ignored,
         List<Label> labels) {
     /** By how much rounding may change the aspect ratio of a resized copy. */
@@ -38,7 +39,7 @@ record AnnotatedFrame(
      * @throws FlowCutException of type BadInput when the labels are those of an image of another shape
      */
     static AnnotatedFrame of(int index, Location file, FrameSize size, List<Label> labels, boolean tracked) {
-        SortedMap<Long, Segment.SegmentObject> objects = new TreeMap<>();
+        SortedMap<Long, SegmentObject> objects = new TreeMap<>();
         Set<Rle> seen = new HashSet<>();
         List<Rle> ignored = new ArrayList<>();
         List<Label> used = new ArrayList<>();
@@ -60,9 +61,9 @@ record AnnotatedFrame(
                 // Two labels with one identity are parts of one object.
                 objects.merge(
                         tracked && identity != null ? identity : -1L - objects.size(),
-                        new Segment.SegmentObject(1, List.of(mask), label.category()),
-                        (one, other) -> new Segment.SegmentObject(
-                                1, List.of(one.masks().get(0).or(mask)), one.category()));
+                        new SegmentObject(1, List.of(mask), label.category()),
+                        (one, other) ->
+                                new SegmentObject(1, List.of(one.masks().get(0).or(mask)), one.category()));
                 used.add(label);
             }
         }
@@ -76,11 +77,11 @@ record AnnotatedFrame(
 
     /** The segment with a later frame, or with itself. */
     SelectedSegment with(AnnotatedFrame later) {
-        List<Segment.SegmentObject> both = new ArrayList<>();
+        List<SegmentObject> both = new ArrayList<>();
         objects.forEach((identity, object) -> {
             Rle next =
                     Objects.requireNonNull(later.objects.get(identity)).masks().get(0);
-            both.add(new Segment.SegmentObject(1, List.of(object.masks().get(0), next), object.category()));
+            both.add(new SegmentObject(1, List.of(object.masks().get(0), next), object.category()));
         });
         return new SelectedSegment(List.of(file, later.file), new Segment(List.of(index, later.index), both));
     }

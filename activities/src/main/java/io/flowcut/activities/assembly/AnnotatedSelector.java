@@ -1,7 +1,8 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
-import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileBatches;
@@ -51,7 +52,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -75,7 +75,6 @@ final class AnnotatedSelector {
     private final Map<Source, List<Label>> byImage = new LinkedHashMap<>();
 
     private int read;
-    private long segments;
     private long empty;
     private long incomplete;
     private long withoutMask;
@@ -95,14 +94,10 @@ final class AnnotatedSelector {
         ReadOptions options =
                 ReadOptions.parse("assembly.format", request.config().format(), List.of(), "--set assembly.format=");
         return LabelSet.with(storage, place, options, folder -> false, progress, set -> {
-            try (SelectionWriter writer = new SelectionWriter(storage.artifacts());
+            try (SelectionWriter writer = new SelectionWriter(storage.artifacts(), Provenance.ANNOTATED_DATASET);
                     LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 select(set, spill, writer);
-                ClassNames.check(
-                        classes.stream()
-                                .filter(name -> !name.equals(ClassNames.NONE))
-                                .toList(),
-                        place.toString());
+                ClassNames.check(List.copyOf(Sets.difference(classes, Set.of(ClassNames.NONE))), place.toString());
                 LabelSummary summary = set.summary(List.of());
                 long leftOut = summary.leftOut().values().stream().reduce(0L, Long::sum);
                 Dropped dropped =
@@ -118,7 +113,7 @@ final class AnnotatedSelector {
                     "holds " + set.format().title() + ", not a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset");
         }
         if (set.folder().isZipped()) {
-            throw FlowCutException.badInput(place, "is a zip, in which training cannot read images; unpack it");
+            throw badInput(place, "is a zip, in which training cannot read images; unpack it");
         }
         Set<String> withMasks = new TreeSet<>(new NaturalOrder());
         set.read((file, label) -> {
@@ -150,11 +145,11 @@ final class AnnotatedSelector {
         }
         FileBatches.read(storage.artifacts(), MEASURE, List.copyOf(stills.keySet()), this::measure, (file, facts) -> {
             for (Source image : stills.getOrDefault(file, List.of())) {
-                addImage(set, file.location(), ImageFacts.of(facts), List.copyOf(labels(image)), writer);
+                addImage(set, file.location(), facts, List.copyOf(labels(image)), writer);
             }
         });
-        if (segments == 0 && !missing.isEmpty()) {
-            throw FlowCutException.badInput(
+        if (writer.isEmpty() && !missing.isEmpty()) {
+            throw badInput(
                     place, "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
         }
     }
@@ -163,25 +158,16 @@ final class AnnotatedSelector {
         return byImage.getOrDefault(image, List.of());
     }
 
-    private record ImageFacts(FrameSize size, String digest) {
-        static ImageFacts of(byte[] text) {
-            String[] parts = new String(text, StandardCharsets.US_ASCII).split(" ");
-            return new ImageFacts(new FrameSize(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])), parts[2]);
-        }
-
-        byte[] bytes() {
-            return (size.width() + " " + size.height() + " " + digest).getBytes(StandardCharsets.US_ASCII);
-        }
-    }
-
+    /** The width, the height and the digest of an image, as text. */
     private byte[] measure(FileSystem.Entry file) {
         try (StillImage image = new StillImage(storage, file.location())) {
-            return new ImageFacts(image.size(), image.digest()).bytes();
+            FrameSize size = image.size();
+            return (size.width() + " " + size.height() + " " + image.digest()).getBytes(StandardCharsets.US_ASCII);
         }
     }
 
     private FlowCutException needsPrompts(String cause) {
-        return FlowCutException.badInput(
+        return badInput(
                 place, cause + "; make mask tracks of them with flowcut label --prompts, and assemble its output");
     }
 
@@ -225,40 +211,30 @@ final class AnnotatedSelector {
         return !frame.objects().isEmpty();
     }
 
-    private void addImage(LabelSet set, Location file, ImageFacts image, List<Label> labels, SelectionWriter writer) {
+    /** @param measured what {@link #measure} gave */
+    private void addImage(LabelSet set, Location file, byte[] measured, List<Label> labels, SelectionWriter writer) {
         progress.finished(++read);
-        FrameSize size = image.size();
+        String[] facts = new String(measured, StandardCharsets.US_ASCII).split(" ");
+        FrameSize size = new FrameSize(Integer.parseInt(facts[0]), Integer.parseInt(facts[1]));
         AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, /* tracked= */ false);
-        if (!count(set, frame, labels)) {
-            return;
+        if (count(set, frame, labels)) {
+            writer.add(frame.with(frame));
+            String id = VideoIds.safe(Location.stem(file.name()));
+            String split = DatasetFiles.split(set.folder().root(), file);
+            writer.endVideo(id, file.uri(), facts[2], 1, size, frame.ignored(), split);
         }
-        add(frame.with(frame), writer);
-        writer.endVideo((offset, count) -> new IndexedVideo(
-                VideoIds.safe(Location.stem(file.name())),
-                file.uri(),
-                image.digest(),
-                1,
-                size.width(),
-                size.height(),
-                Provenance.ANNOTATED_DATASET,
-                offset,
-                count,
-                frame.ignored(),
-                DatasetFiles.split(set.folder().root(), file)));
     }
 
     /** Frames with the same objects are paired as FlowCut's are. A frame without such a partner is a still image. */
     private void addVideo(LabelSet set, Map<Source, LabelFile> files, SelectionWriter writer) {
         Location first = files.values().iterator().next().location();
         Location folder = first.parent();
-        VideoInfo video = new VideoProber(storage)
-                .probe(
-                        new VideoSource(VideoIds.safe(folder.name()), folder.uri(), Optional.empty()),
-                        any -> progress.finished(++read));
+        VideoSource source = new VideoSource(VideoIds.safe(folder.name()), folder.uri(), Optional.empty());
+        VideoInfo video = new VideoProber(storage).probe(source, any -> progress.finished(++read));
         FrameSize size = new FrameSize(video.width(), video.height());
         Deque<AnnotatedFrame> window = new ArrayDeque<>();
         Map<Integer, AnnotatedFrame> unpaired = new TreeMap<>();
-        inOrder(video, files, image -> miss(set, image)).forEach((index, image) -> {
+        inOrder(set, video, files).forEach((index, image) -> {
             List<Label> given = List.copyOf(labels(image));
             AnnotatedFrame frame = AnnotatedFrame.of(
                     index, Objects.requireNonNull(files.get(image)).location(), size, given, /* tracked= */ true);
@@ -269,7 +245,7 @@ final class AnnotatedSelector {
             } else if (count(set, frame, given)) {
                 unpaired.put(index, frame);
                 window.stream().filter(frame::pairsWith).forEach(earlier -> {
-                    add(earlier.with(frame), writer);
+                    writer.add(earlier.with(frame));
                     unpaired.remove(earlier.index());
                     unpaired.remove(index);
                 });
@@ -280,41 +256,26 @@ final class AnnotatedSelector {
             }
             progress.finished(++read);
         });
-        unpaired.values().forEach(frame -> add(frame.with(frame), writer));
-        writer.endVideo((offset, count) -> new IndexedVideo(
-                video.source().videoId(),
-                folder.uri(),
-                video.digest(),
-                video.frames(),
-                size.width(),
-                size.height(),
-                Provenance.ANNOTATED_DATASET,
-                offset,
-                count,
-                null,
-                DatasetFiles.split(set.folder().root(), first)));
+        unpaired.values().forEach(frame -> writer.add(frame.with(frame)));
+        String split = DatasetFiles.split(set.folder().root(), first);
+        writer.endVideo(video.source().videoId(), folder.uri(), video.digest(), video.frames(), size, null, split);
     }
 
     /** The annotated frames by their places among all frames of their folder. */
-    private SortedMap<Integer, Source> inOrder(VideoInfo video, Map<Source, LabelFile> files, Consumer<Source> absent) {
+    private SortedMap<Integer, Source> inOrder(LabelSet set, VideoInfo video, Map<Source, LabelFile> files) {
         SortedMap<Integer, Source> ordered = new TreeMap<>();
         try (FrameSource frames = VideoIndex.open(video, storage)) {
             ToIntFunction<String> places = FrameNames.index(new ComputedList<>(video.frames(), frames::name));
             files.forEach((image, file) -> {
                 int index = places.applyAsInt(Location.stem(file.location().name()));
                 if (index < 0) {
-                    absent.accept(image);
+                    miss(set, image);
                 } else {
                     ordered.put(index, image);
                 }
             });
         }
         return ordered;
-    }
-
-    private void add(SelectedSegment segment, SelectionWriter writer) {
-        writer.add(segment);
-        segments++;
     }
 
     private List<String> warnings() {

@@ -1,5 +1,7 @@
 package io.flowcut.activities.assembly;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
@@ -35,12 +37,8 @@ record DatasetCard(
         description.put("formatVersion", FORMAT_VERSION);
         description.put("name", request.name());
         description.put("digest", digest);
-        description.put(
-                "labels",
-                request.selections().stream()
-                        .map(SegmentSelection::labels)
-                        .sorted()
-                        .toList());
+        Stream<String> labels = request.selections().stream().map(SegmentSelection::labels);
+        description.put("labels", labels.sorted().toList());
         if (!reviews.estimates().isEmpty()) {
             description.put("estimates", reviews.estimates());
         }
@@ -51,44 +49,38 @@ record DatasetCard(
     }
 
     /** The columns of a training sample, as MLflow's column specification writes them. */
-    private static List<Map<String, Object>> schema() {
-        Map<String, Object> text = Map.of("type", "string");
-        Map<String, Object> whole = Map.of("type", "long");
-        Map<String, Object> mask = Map.of("size", required(array(whole)), "counts", required(text));
+    private static List<ObjectNode> schema() {
+        ObjectNode mask = type("object");
+        mask.withObject("properties").set("size", array(type("long")).put("required", true));
+        mask.withObject("properties").set("counts", type("string").put("required", true));
         return List.of(
-                column("source_video", text),
-                column("frames", array(whole)),
-                column("file_names", array(text)),
-                column("width", whole),
-                column("height", whole),
-                column("segmentations", array(Map.of("type", "object", "properties", mask))),
-                column("areas", array(whole)),
-                column("bboxes", array(array(whole))),
-                column("score", Map.of("type", "double")));
+                column("source_video", type("string")),
+                column("frames", array(type("long"))),
+                column("file_names", array(type("string"))),
+                column("width", type("long")),
+                column("height", type("long")),
+                column("segmentations", array(mask)),
+                column("areas", array(type("long"))),
+                column("bboxes", array(array(type("long")))),
+                column("score", type("double")));
     }
 
-    private static Map<String, Object> array(Map<String, Object> items) {
-        return Map.of("type", "array", "items", items);
+    private static ObjectNode type(String name) {
+        return Json.COMPACT.createObjectNode().put("type", name);
     }
 
-    private static Map<String, Object> required(Map<String, Object> type) {
-        Map<String, Object> property = new LinkedHashMap<>(type);
-        property.put("required", true);
-        return property;
+    private static ObjectNode array(ObjectNode items) {
+        return type("array").set("items", items);
     }
 
-    private static Map<String, Object> column(String name, Map<String, Object> type) {
-        Map<String, Object> column = new LinkedHashMap<>();
-        column.put("name", name);
-        column.putAll(required(type));
-        return column;
+    private static ObjectNode column(String name, ObjectNode type) {
+        return Json.COMPACT.createObjectNode().put("name", name).setAll(type.put("required", true));
     }
 
     /** The card, with the header that dataset hubs read. */
     String markdown() {
         AssemblyConfig config = request.config();
-        StringBuilder text = new StringBuilder();
-        text.append("""
+        StringBuilder text = new StringBuilder("""
             ---
             task_categories:
             - image-segmentation
@@ -98,11 +90,9 @@ record DatasetCard(
             ---
 
             """);
-        text.append("# ").append(request.name()).append("\n\n");
-        text.append("Training segments for video instance segmentation, made by FlowCut (arXiv 2505.13174) ")
-                .append(supervision())
-                .append(".\n\nA segment is two frames of a video at most ")
-                .append(config.maxGap())
+        text.append("# " + request.name() + "\n\n")
+                .append("Training segments for video instance segmentation, made by FlowCut (arXiv 2505.13174) ")
+                .append(supervision() + ".\n\nA segment is two frames of a video at most " + config.maxGap())
                 .append(" apart with the masks of their objects, or one frame twice where it has no such partner.")
                 .append(" Objects are counted in each frame, and instances in each segment.\n\n")
                 .append("| | train | val |\n|---|---|---|\n")
@@ -126,22 +116,14 @@ record DatasetCard(
                             text.append("- " + escaped(Location.of(labels).name()) + ": " + estimate.text() + "\n"));
         }
         text.append("\n## How it was selected\n\n");
-        text.append(String.format(
-                Locale.ROOT,
-                "IoU of neighbouring masks above %s, quality score at least %s, each mask at least %s of the image,"
-                        + " %s of the videos for validation (seed %d). Digest %s.\n",
-                config.minIou(),
-                config.minScore(),
-                config.minArea(),
-                config.valShare(),
-                config.seed(),
-                digest));
-        text.append("\nMasks that people drew or checked are not filtered. Left out: " + leftOut.text() + ".\n");
-        text.append("\n"
-                + "## Limits\n\n"
-                + limits() + "The frames are not part of the"
-                + " dataset; videos.jsonl says where they lie, and their licence is that of the videos.\n");
-        return text.toString();
+        text.append("IoU of neighbouring masks above " + config.minIou());
+        text.append(", quality score at least " + config.minScore());
+        text.append(", each mask at least " + config.minArea() + " of the image, ");
+        text.append(config.valShare() + " of the videos for validation (seed " + config.seed() + ").");
+        text.append(" Digest " + digest + ".\n\n");
+        text.append("Masks that people drew or checked are not filtered. Left out: " + leftOut.text() + ".\n\n");
+        text.append("## Limits\n\n" + limits() + "The frames are not part of the dataset;");
+        return text + " videos.jsonl says where they lie, and their licence is that of the videos.\n";
     }
 
     /** Every way in which human annotation came into the labels. */

@@ -1,15 +1,15 @@
 package io.flowcut.activities.assembly;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,61 +99,50 @@ final class DatasetVideos {
                         source -> source.video().videoId())
                 .thenComparing(source -> source.video().uri())
                 .thenComparing(Source::segments);
-        Map<String, Integer> ids = new HashMap<>();
+        Multiset<String> ids = HashMultiset.create();
         for (List<Source> sources : byDigest.values()) {
             sources.sort(order);
-            ids.merge(sources.get(0).video().videoId(), 1, Integer::sum);
+            ids.add(sources.get(0).video().videoId());
         }
-        Collection<String> validation = validation(
-                byDigest.values().stream()
-                        .flatMap(List::stream)
-                        .map(Source::video)
-                        .toList(),
-                config);
+        Set<String> validation =
+                validation(selections.values().stream().flatMap(List::stream).toList(), config);
         List<DatasetVideo> all = new ArrayList<>();
         byDigest.forEach((digest, sources) -> {
-            String id = sources.get(0).video().videoId();
-            String name = ids.getOrDefault(id, 1) > 1 ? id + "-" + digest.substring(0, DIGEST_DIGITS) : id;
-            all.add(new DatasetVideo(
-                    name, sources, validation.contains(sources.get(0).video().digest())));
+            IndexedVideo video = sources.get(0).video();
+            String suffix = ids.count(video.videoId()) > 1 ? "-" + digest.substring(0, DIGEST_DIGITS) : "";
+            all.add(new DatasetVideo(video.videoId() + suffix, sources, validation.contains(video.digest())));
         });
         all.sort(Comparator.comparing(DatasetVideo::name));
         return all;
     }
 
     /** The digests of the videos for validation. A dataset that has both sides keeps them; the other videos are drawn. */
-    private static Collection<String> validation(List<IndexedVideo> videos, AssemblyConfig config) {
+    private static Set<String> validation(List<IndexedVideo> videos, AssemblyConfig config) {
         Set<String> given = digests(videos, "val");
         Set<String> free = digests(videos, null);
         Set<String> train = digests(videos, "train");
+        Set<String> assigned = Sets.union(given, train);
         if (given.isEmpty() || train.isEmpty() || config.valShare() == 0) {
-            free.addAll(given);
-            free.addAll(train);
-            return drawn(free, config);
+            return drawn(Sets.union(free, assigned), config);
         }
-        free.removeAll(given);
-        free.removeAll(train);
-        given.addAll(drawn(free, config));
-        return given;
+        return Sets.union(given, drawn(Sets.difference(free, assigned), config));
     }
 
     private static Set<String> digests(List<IndexedVideo> videos, @Nullable String split) {
         return videos.stream()
                 .filter(video -> Objects.equals(video.split(), split))
                 .map(IndexedVideo::digest)
-                .collect(Collectors.toCollection(HashSet::new));
+                .collect(Collectors.toSet());
     }
 
     /** Those whose hash with the seed is smallest; one at least of two or more. */
-    private static Collection<String> drawn(Collection<String> digests, AssemblyConfig config) {
-        TreeMap<String, String> ranked = new TreeMap<>();
-        for (String digest : digests) {
-            ranked.put(Sha256.of(config.seed() + " " + digest), digest);
-        }
+    private static Set<String> drawn(Set<String> digests, AssemblyConfig config) {
+        Map<String, String> ranked = new TreeMap<>();
+        digests.forEach(digest -> ranked.put(Sha256.of(config.seed() + " " + digest), digest));
         long wanted = Math.round(config.valShare() * digests.size());
         if (config.valShare() > 0 && digests.size() > 1) {
             wanted = Math.max(1, Math.min(wanted, digests.size() - 1));
         }
-        return new HashSet<>(ranked.values().stream().limit(wanted).toList());
+        return ranked.values().stream().limit(wanted).collect(Collectors.toSet());
     }
 }

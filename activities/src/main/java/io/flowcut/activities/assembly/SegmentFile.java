@@ -1,8 +1,6 @@
 package io.flowcut.activities.assembly;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
@@ -18,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads segments.json of a labelling run, one segment at a time: the file lists all segments as "videos" and then their
@@ -26,16 +25,13 @@ import java.util.Optional;
  */
 final class SegmentFile implements AutoCloseable {
     private static final String FILE = OutputNames.SEGMENTS;
-    private static final ObjectReader VIDEO = YouTubeVisWriter.ELEMENTS.readerFor(Video.class);
-    private static final ObjectReader OBJECT = YouTubeVisWriter.ELEMENTS.readerFor(LabelledObject.class);
 
-    private static final ObjectReader CATEGORY = YouTubeVisWriter.ELEMENTS.readerFor(VisFile.Category.class);
-
+    private final LabelFiles files;
     private final String folder;
-    private final JsonParser videos;
-    private final JsonParser objects;
+    private final MappingIterator<Video> videos;
+    private final MappingIterator<LabelledObject> objects;
     private final Map<Integer, String> classes = new LinkedHashMap<>();
-    private Optional<LabelledObject> nextObject;
+    private @Nullable LabelledObject nextObject;
 
     private record Video(
             long id, int width, int height, List<String> fileNames, String sourceVideo, List<Integer> frames) {}
@@ -56,33 +52,25 @@ final class SegmentFile implements AutoCloseable {
      * @throws FlowCutException of type BadInput when there are none, or others
      */
     SegmentFile(LabelFiles files, String folder, String digest) {
+        this.files = files;
         this.folder = folder;
         String actual = files.digest(folder, FILE);
         if (!actual.equals(digest)) {
-            throw FlowCutException.badInput(
-                    folder,
-                    FILE + " has the SHA-256 " + actual + ", but run.json beside it says " + digest + "; label again");
+            String cause = " has the SHA-256 " + actual + ", but run.json beside it says " + digest + "; label again";
+            throw FlowCutException.badInput(folder, FILE + cause);
         }
-        try {
-            videos = YouTubeVisWriter.ELEMENTS.createParser(files.open(folder, FILE));
-            objects = YouTubeVisWriter.ELEMENTS.createParser(files.open(folder, FILE));
-            readClasses(files);
-            enter(videos, "videos");
-            enter(objects, "annotations");
-            nextObject = next(objects, OBJECT);
+        try (MappingIterator<VisFile.Category> categories = elements("/categories", VisFile.Category.class)) {
+            categories.readAll().forEach(category -> classes.put(category.id(), category.name()));
+            videos = elements("/videos", Video.class);
+            objects = elements("/annotations", LabelledObject.class);
+            nextObject = objects.hasNextValue() ? objects.nextValue() : null;
         } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
-    private void readClasses(LabelFiles files) throws IOException {
-        try (JsonParser parser = YouTubeVisWriter.ELEMENTS.createParser(files.open(folder, FILE))) {
-            enter(parser, "categories");
-            while (parser.nextToken() == JsonToken.START_OBJECT) {
-                VisFile.Category category = CATEGORY.readValue(parser);
-                classes.put(category.id(), category.name());
-            }
-        }
+    private <T> MappingIterator<T> elements(String array, Class<T> type) throws IOException {
+        return YouTubeVisWriter.ELEMENTS.readerFor(type).at(array).readValues(files.open(folder, FILE));
     }
 
     /** The names of the classes, in the order of their numbers. */
@@ -90,35 +78,20 @@ final class SegmentFile implements AutoCloseable {
         return List.copyOf(classes.values());
     }
 
-    private static void enter(JsonParser parser, String array) throws IOException {
-        parser.nextToken();
-        while (!array.equals(parser.nextFieldName())) {
-            parser.nextToken();
-            parser.skipChildren();
-        }
-        parser.nextToken();
-    }
-
-    private static <T> Optional<T> next(JsonParser parser, ObjectReader reader) throws IOException {
-        return parser.nextToken() == JsonToken.START_OBJECT ? Optional.of(reader.readValue(parser)) : Optional.empty();
-    }
-
     /** The next segment; empty after the last. */
     Optional<Entry> next() {
         try {
-            Optional<Video> next = next(videos, VIDEO);
-            if (next.isEmpty()) {
+            if (!videos.hasNextValue()) {
                 return Optional.empty();
             }
-            Video video = next.get();
+            Video video = videos.nextValue();
             List<Segment.SegmentObject> found = new ArrayList<>();
-            while (nextObject.isPresent() && nextObject.get().videoId() == video.id()) {
-                LabelledObject object = nextObject.get();
-                List<Rle> masks = Arrays.stream(object.segmentations())
+            while (nextObject != null && nextObject.videoId() == video.id()) {
+                List<Rle> masks = Arrays.stream(nextObject.segmentations())
                         .map(mask -> Rle.parse(video.width(), video.height(), mask.counts()))
                         .toList();
-                found.add(new Segment.SegmentObject(object.score(), masks, classes.get(object.categoryId())));
-                nextObject = next(objects, OBJECT);
+                found.add(new Segment.SegmentObject(nextObject.score(), masks, classes.get(nextObject.categoryId())));
+                nextObject = objects.hasNextValue() ? objects.nextValue() : null;
             }
             return Optional.of(new Entry(video.sourceVideo(), video.fileNames(), new Segment(video.frames(), found)));
         } catch (IOException e) {

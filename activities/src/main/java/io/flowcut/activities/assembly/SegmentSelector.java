@@ -1,12 +1,13 @@
 package io.flowcut.activities.assembly;
 
-import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
@@ -28,7 +29,7 @@ import java.util.stream.Collectors;
  * segments' hashes are held. The selection is named by the digests of the label files and by the filters, so that it is made once.
  */
 record SegmentSelector(ArtifactStore store, LabelFiles files) {
-    private static final String STEP = "select";
+
     /** To be raised when the selection changes for the same segments. */
     private static final int VERSION = 3;
 
@@ -43,7 +44,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
     SegmentSelection process(SelectRequest request, StepProgress progress) {
         LabelRun run = LabelRun.read(files, request.labels());
         AssemblyConfig config = request.config();
-        String key = StepKey.of(STEP, VERSION)
+        String key = StepKey.of("select", VERSION)
                 .input(run.digests().segments())
                 .input(run.digests().dataset())
                 .input(run.labelledBy().toString())
@@ -77,7 +78,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
         Dropped dropped = Dropped.NONE;
         try (SegmentFile file =
                         new SegmentFile(files, request.labels(), run.digests().segments());
-                SelectionWriter writer = new SelectionWriter(store)) {
+                SelectionWriter writer = new SelectionWriter(store, run.labelledBy())) {
             Optional<SegmentFile.Entry> next = file.next();
             while (next.isPresent() || !waiting.isEmpty()) {
                 // The videos without any pair come last.
@@ -97,23 +98,11 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 }
                 frames.singleFrames(writer::add, progress);
                 dropped = dropped.plus(frames.dropped());
-                writer.endVideo((offset, kept) -> new IndexedVideo(
-                        videoId,
-                        source.uri(),
-                        source.digest(),
-                        source.frames(),
-                        source.width(),
-                        source.height(),
-                        run.labelledBy(),
-                        offset,
-                        kept,
-                        source.coverage().ignored(),
-                        null));
+                FrameSize size = new FrameSize(source.width(), source.height());
+                Rle ignored = source.coverage().ignored();
+                writer.endVideo(videoId, source.uri(), source.digest(), source.frames(), size, ignored, null);
             }
-            List<String> warnings = warnings(
-                    request,
-                    run.config().matching().maxGap(),
-                    run.config().matching().minIou());
+            List<String> warnings = warnings(request, run);
             if (tracks.isEmpty()) {
                 warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
                         + " segments.json lacks are left out; label again");
@@ -123,7 +112,9 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
     }
 
     /** Of the settings of the matching that are stricter than those of the assembly. */
-    private static List<String> warnings(SelectRequest request, int maxGap, double minIou) {
+    private static List<String> warnings(SelectRequest request, LabelRun run) {
+        int maxGap = run.config().matching().maxGap();
+        double minIou = run.config().matching().minIou();
         AssemblyConfig config = request.config();
         List<String> warnings = new ArrayList<>();
         if (maxGap < config.maxGap()) {

@@ -5,24 +5,29 @@ import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.base.storage.ArtifactSink;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
+import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the segments of one selection to the store, video by video, and an index of where each video's segments stand. */
 final class SelectionWriter implements AutoCloseable {
     private static final String TYPE = "application/x-ndjson";
 
     private final ArtifactStore store;
+    private final Provenance labelledBy;
     private final ArtifactSink sink;
     private final List<IndexedVideo> index = new ArrayList<>();
     private long written;
     private long offset;
     private int segments;
 
-    SelectionWriter(ArtifactStore store) {
+    SelectionWriter(ArtifactStore store, Provenance labelledBy) {
+        this.labelledBy = labelledBy;
         this.store = store;
         sink = store.create(TYPE);
     }
@@ -34,13 +39,35 @@ final class SelectionWriter implements AutoCloseable {
         segments++;
     }
 
-    /** Ends a video, which is made of the offset and the count of its segments. One without segments is left out. */
-    void endVideo(BiFunction<Long, Integer, IndexedVideo> video) {
+    /** Ends a video, with the arguments of {@link IndexedVideo}. One without segments is left out. */
+    void endVideo(
+            String id,
+            String uri,
+            String digest,
+            int frames,
+            FrameSize size,
+            @Nullable Rle ignored,
+            @Nullable String split) {
         if (segments > 0) {
-            index.add(video.apply(offset, segments));
+            index.add(new IndexedVideo(
+                    id,
+                    uri,
+                    digest,
+                    frames,
+                    size.width(),
+                    size.height(),
+                    labelledBy,
+                    offset,
+                    segments,
+                    ignored,
+                    split));
         }
         offset = written;
         segments = 0;
+    }
+
+    boolean isEmpty() {
+        return written == 0;
     }
 
     /** @param read as in the selection */

@@ -11,7 +11,6 @@ import io.flowcut.workflows.video.Bisection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -71,7 +70,7 @@ final class SplitStatistics {
         for (Segment.SegmentObject object : segment.objects()) {
             instances++;
             if (classes != null) {
-                classes.merge(Objects.requireNonNullElse(object.category(), ClassNames.NONE), 1L, Long::sum);
+                classes.merge(object.className(), 1L, Long::sum);
             }
             scoreSum += object.score();
             meanScore = scoreSum / instances;

@@ -19,10 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads annotations.json of a labelling run, one video at a time. */
-final class TrackFile {
-    private final LabelledDataset dataset;
-    private final Map<Integer, String> classes;
-    private final Map<String, LabelledVideo> videos = new HashMap<>();
+record TrackFile(LabelledDataset dataset, Map<Integer, String> classes, Map<String, LabelledVideo> videos) {
 
     /**
      * The labels of a video.
@@ -31,12 +28,6 @@ final class TrackFile {
      */
     record Labels(List<Track> tracks, List<String> files) {
         static final Labels NONE = new Labels(List.of(), List.of());
-    }
-
-    private TrackFile(Path file) {
-        dataset = DatasetFinder.open(file);
-        classes = dataset.categoryNames();
-        dataset.videos().forEach(video -> videos.put(video.name(), video));
     }
 
     /**
@@ -51,11 +42,14 @@ final class TrackFile {
                 || !files.digest(folder, file.name()).equals(digest)) {
             return Optional.empty();
         }
-        return Optional.of(new TrackFile(file.path().orElseGet(() -> {
-            Path copy = copies.resolve(file.name());
-            files.files().copy(file, Location.of(copy));
-            return copy;
-        })));
+        Path local = file.path().orElse(copies.resolve(file.name()));
+        if (file.path().isEmpty()) {
+            files.files().copy(file, Location.of(local));
+        }
+        LabelledDataset dataset = DatasetFinder.open(local);
+        Map<String, LabelledVideo> videos = new HashMap<>();
+        dataset.videos().forEach(video -> videos.put(video.name(), video));
+        return Optional.of(new TrackFile(dataset, dataset.categoryNames(), videos));
     }
 
     Labels of(String videoId, StepProgress progress) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.assembly;
 
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
@@ -28,7 +29,6 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,14 +58,11 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
     /** @param copies folder for the segments, which are read by their places */
     private AssemblyResult write(WriteRequest request, OutputFolder output, StepProgress progress, Path copies) {
         Map<String, List<IndexedVideo>> index = new TreeMap<>();
-        Map<String, Path> files = new HashMap<>();
         Dropped dropped = Dropped.NONE;
         List<String> warnings = new ArrayList<>();
         for (SegmentSelection selection : request.selections()) {
             index.put(selection.segments().sha256(), readIndex(selection.index()));
-            Path copy = copies.resolve(selection.segments().sha256());
-            store.copy(selection.segments(), copy);
-            files.put(selection.segments().sha256(), copy);
+            store.copy(selection.segments(), copies.resolve(selection.segments().sha256()));
             dropped = dropped.plus(selection.dropped());
             warnings.addAll(selection.warnings());
         }
@@ -76,27 +73,44 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
                     "no segment passed the filters; left out: "
                             + dropped.objects().text());
         }
-        VideoSegments segments = new VideoSegments(files, request.config());
-        Side train = new Side("train", videos, request.classes());
-        Side val = new Side("val", videos, request.classes());
+        VideoSegments segments = new VideoSegments(copies, request.config());
+        Side train = new Side("train", videos, request);
+        Side val = new Side("val", videos, request);
         if (val.videos.isEmpty() && request.config().valShare() > 0) {
             warnings.add("only one video: nothing is kept for validation");
         }
         Reviews reviews = new Reviews(labels, request.selections());
-        List<Side> sides = List.of(train, val);
-        String digest = writeFiles(request, output, segments, sides, reviews, progress);
-        Dropped all = dropped.plus(train.dropped).plus(val.dropped);
+        output.tidy("");
+        MessageDigest content = Sha256.begin();
+        try (FileSystem.Draft trainFile = output.stage("train.json");
+                FileSystem.Draft valFile = output.stage("val.json");
+                FileSystem.Draft list = output.stage("videos.jsonl")) {
+            dropped = dropped.plus(
+                    train.writeSegments(segments, new DigestOutputStream(trainFile.stream(), content), progress));
+            dropped = dropped.plus(
+                    val.writeSegments(segments, new DigestOutputStream(valFile.stream(), content), progress));
+            try (OutputStream out = new DigestOutputStream(list.stream(), content)) {
+                train.writeVideos(reviews, out);
+                val.writeVideos(reviews, out);
+            }
+            // It goes first and comes last: what lies beside it belongs to it.
+            output.delete(DESCRIPTION);
+            List.of(trainFile, valFile, list).forEach(FileSystem.Draft::commit);
+        } catch (IOException e) {
+            throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
+        }
+        String digest = Sha256.finish(content);
         output.write(
                 "statistics.json", Json.readable(ImmutableMap.of("train", train.statistics, "val", val.statistics)));
         DatasetCard card = new DatasetCard(
-                request, digest, train.statistics, val.statistics, methods(videos), reviews, all.objects());
+                request, digest, train.statistics, val.statistics, methods(videos), reviews, dropped.objects());
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
         output.write(DESCRIPTION, Json.readable(card.description()));
         List<String> read = request.selections().stream()
                 .map(SegmentSelection::read)
                 .filter(line -> !line.isEmpty())
                 .toList();
-        return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), all, warnings, read);
+        return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), dropped, warnings, read);
     }
 
     private List<IndexedVideo> readIndex(ArtifactRef ref) {
@@ -108,90 +122,6 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
         }
     }
 
-    private String writeFiles(
-            WriteRequest request,
-            OutputFolder output,
-            VideoSegments segments,
-            List<Side> sides,
-            Reviews reviews,
-            StepProgress progress) {
-        output.tidy("");
-        MessageDigest digest = Sha256.begin();
-        try (FileSystem.Draft trainFile = output.stage("train.json");
-                FileSystem.Draft valFile = output.stage("val.json");
-                FileSystem.Draft list = output.stage("videos.jsonl")) {
-            writeSide(request, sides.get(0), segments, new DigestOutputStream(trainFile.stream(), digest), progress);
-            writeSide(request, sides.get(1), segments, new DigestOutputStream(valFile.stream(), digest), progress);
-            writeVideos(sides, reviews, new DigestOutputStream(list.stream(), digest));
-            // It goes first and comes last: what lies beside it belongs to it.
-            output.delete(DESCRIPTION);
-            trainFile.commit();
-            valFile.commit();
-            list.commit();
-        } catch (IOException e) {
-            throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
-        }
-        return Sha256.finish(digest);
-    }
-
-    private void writeSide(
-            WriteRequest request, Side side, VideoSegments segments, OutputStream out, StepProgress progress)
-            throws IOException {
-        String description = "FlowCut training segments of " + request.name() + ", " + side.name;
-        String methods = methods(side.videos).stream().map(Provenance::toString).collect(Collectors.joining(", "));
-        try (YouTubeVisWriter writer = new YouTubeVisWriter(out, description, methods, null, request.classes())) {
-            int passed = 0;
-            for (DatasetVideo video : side.videos) {
-                IndexedVideo indexed = video.video();
-                FrameCounts taken = new FrameCounts();
-                Dropped dropped = segments.forEach(video, segment -> {
-                    Segment labels = segment.segment();
-                    taken.add(labels);
-                    side.statistics.add(labels);
-                    writer.segment(indexed.width(), indexed.height(), segment.files(), video.name(), labels.frames());
-                });
-                side.statistics.add(indexed, taken);
-                side.dropped = side.dropped.plus(dropped);
-                progress.finished(++passed);
-            }
-            long[] number = new long[1];
-            for (DatasetVideo video : side.videos) {
-                segments.forEach(video, segment -> writer.objects(++number[0], segment.segment()));
-                progress.finished(++passed);
-            }
-        }
-    }
-
-    /** The videos, a line each; the file can be given to {@code flowcut label} as a manifest. */
-    private void writeVideos(List<Side> sides, Reviews reviews, OutputStream out) throws IOException {
-        try (out) {
-            for (Side side : sides) {
-                for (DatasetVideo video : side.videos) {
-                    Map<String, Object> line = new LinkedHashMap<>();
-                    line.put("video_id", video.name());
-                    line.put("uri", video.video().uri());
-                    line.put("split", side.name);
-                    line.put("sha256", video.video().digest());
-                    line.put("length", video.video().frames());
-                    line.put("width", video.video().width());
-                    line.put("height", video.video().height());
-                    Optional.ofNullable(video.video().ignored()).ifPresent(pixels -> line.put("ignored", pixels));
-                    if (video.sources().stream()
-                            .allMatch(source -> source.video().annotated())) {
-                        line.put("annotated", true);
-                    }
-                    if (!reviews.complete(video).isEmpty()) {
-                        line.put("complete", reviews.complete(video));
-                    }
-                    if (!reviews.negatives(video).isEmpty()) {
-                        line.put("negatives", reviews.negatives(video));
-                    }
-                    out.write(Json.line(line));
-                }
-            }
-        }
-    }
-
     private static List<Provenance> methods(List<DatasetVideo> videos) {
         Set<Provenance> methods = new TreeSet<>(Comparator.comparing(Provenance::toString));
         videos.forEach(video ->
@@ -199,18 +129,74 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
         return List.copyOf(methods);
     }
 
+    /** One side of the split. Its statistics are complete when its segments are written. */
     private static final class Side {
         private final String name;
+        private final WriteRequest request;
         private final List<DatasetVideo> videos;
         private final SplitStatistics statistics;
-        private Dropped dropped = Dropped.NONE;
 
-        Side(String name, List<DatasetVideo> all, List<String> classes) {
+        Side(String name, List<DatasetVideo> all, WriteRequest request) {
             this.name = name;
-            statistics = new SplitStatistics(classes);
+            this.request = request;
+            statistics = new SplitStatistics(request.classes());
             videos = all.stream()
                     .filter(video -> video.validation() == name.equals("val"))
                     .toList();
+        }
+
+        /** Returns what it left out. */
+        Dropped writeSegments(VideoSegments segments, OutputStream out, StepProgress progress) throws IOException {
+            String description = "FlowCut training segments of " + request.name() + ", " + name;
+            String methods = Joiner.on(", ").join(methods(videos));
+            Dropped dropped = Dropped.NONE;
+            try (YouTubeVisWriter writer = new YouTubeVisWriter(out, description, methods, null, request.classes())) {
+                int passed = 0;
+                for (DatasetVideo video : videos) {
+                    IndexedVideo known = video.video();
+                    FrameCounts taken = new FrameCounts();
+                    dropped = dropped.plus(segments.forEach(video, segment -> {
+                        Segment labels = segment.segment();
+                        taken.add(labels);
+                        statistics.add(labels);
+                        writer.segment(known.width(), known.height(), segment.files(), video.name(), labels.frames());
+                    }));
+                    statistics.add(known, taken);
+                    progress.finished(++passed);
+                }
+                long[] number = new long[1];
+                for (DatasetVideo video : videos) {
+                    segments.forEach(video, segment -> writer.objects(++number[0], segment.segment()));
+                    progress.finished(++passed);
+                }
+            }
+            return dropped;
+        }
+
+        /** The videos, a line each; the file can be given to {@code flowcut label} as a manifest. */
+        void writeVideos(Reviews reviews, OutputStream out) throws IOException {
+            for (DatasetVideo video : videos) {
+                IndexedVideo known = video.video();
+                Map<String, Object> line = new LinkedHashMap<>();
+                line.put("video_id", video.name());
+                line.put("uri", known.uri());
+                line.put("split", name);
+                line.put("sha256", known.digest());
+                line.put("length", known.frames());
+                line.put("width", known.width());
+                line.put("height", known.height());
+                Optional.ofNullable(known.ignored()).ifPresent(pixels -> line.put("ignored", pixels));
+                if (video.sources().stream().allMatch(source -> source.video().annotated())) {
+                    line.put("annotated", true);
+                }
+                if (!reviews.complete(video).isEmpty()) {
+                    line.put("complete", reviews.complete(video));
+                }
+                if (!reviews.negatives(video).isEmpty()) {
+                    line.put("negatives", reviews.negatives(video));
+                }
+                out.write(Json.line(line));
+            }
         }
     }
 }

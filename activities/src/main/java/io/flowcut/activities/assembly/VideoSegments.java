@@ -13,14 +13,11 @@ import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,21 +25,21 @@ import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reads the segments of a dataset's videos from local files of the selections. Where several label outputs hold one video, or one output holds
  * it under several ids, each frame is taken from one of them: that with the most objects that people gave or checked, and of equal ones that
  * with the higher mean score in the video. Masks are never held, only some numbers for each frame of one video.
  *
- * @param files local file of each selection's segments, by their SHA-256
+ * @param folder has the segments of each selection, in a file that is named by their SHA-256
  */
-record VideoSegments(Map<String, Path> files, AssemblyConfig config) {
+record VideoSegments(Path folder, AssemblyConfig config) {
     private static final ObjectReader READER = Json.COMPACT.readerFor(SelectedSegment.class);
 
     /** Is told one segment after the other. */
@@ -163,29 +160,24 @@ record VideoSegments(Map<String, Path> files, AssemblyConfig config) {
     }
 
     private void read(Source source, Visitor visitor) throws IOException {
-        Path file = Objects.requireNonNull(files.get(source.segments()));
+        Path file = folder.resolve(source.segments());
         IndexedVideo video = source.video();
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            channel.position(video.offset());
-            InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
-            try (MappingIterator<SelectedSegment> segments = READER.readValues(in)) {
-                for (int i = 0; i < video.segments(); i++) {
-                    if (!segments.hasNextValue()) {
-                        throw FlowCutException.storage(
-                                file, "ends before the segments of " + video.videoId(), new EOFException());
-                    }
-                    visitor.visit(segments.nextValue());
+        try (FileChannel channel = FileChannel.open(file);
+                MappingIterator<SelectedSegment> segments =
+                        READER.readValues(Channels.newInputStream(channel.position(video.offset())))) {
+            for (int i = 0; i < video.segments(); i++) {
+                if (!segments.hasNextValue()) {
+                    String cause = "ends before the segments of " + video.videoId();
+                    throw FlowCutException.storage(file, cause, new EOFException());
                 }
+                visitor.visit(segments.nextValue());
             }
         }
     }
 
     private static SelectedSegment named(SelectedSegment segment, String name) {
-        return new SelectedSegment(
-                segment.files().stream()
-                        .map(file -> name + "/" + file.substring(file.lastIndexOf('/') + 1))
-                        .toList(),
-                segment.segment());
+        Stream<String> files = segment.files().stream().map(file -> file.substring(file.lastIndexOf('/') + 1));
+        return new SelectedSegment(files.map(file -> name + "/" + file).toList(), segment.segment());
     }
 
     /** Says of one thing after the other whether it is among so many that are spread evenly over all. */

@@ -1,7 +1,6 @@
 package io.flowcut.activities.training;
 
 import io.flowcut.activities.base.step.ActivityBoundary;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -31,30 +30,13 @@ import java.nio.file.Path;
 import java.util.function.Function;
 
 /** The steps of a training as Temporal activities. Models are validated once: the store keeps the metrics. */
-public final class TrainingActivitiesImpl implements TrainingActivities {
+public record TrainingActivitiesImpl(
+        ArtifactStore store, TrainingBackend backend, DatasetReader datasets, FileSystem outputs, LegLength length)
+        implements TrainingActivities {
     /** To be raised when the same model gets other metrics. */
     private static final int VALIDATION_VERSION = 1;
 
     private static final String METRICS = "application/vnd.flowcut.validation+json";
-
-    private final ArtifactStore store;
-    private final TrainingBackend backend;
-    private final DatasetReader datasets;
-    private final FileSystem outputs;
-    private final LegTrainer trainer;
-
-    public TrainingActivitiesImpl(
-            ArtifactStore store,
-            TrainingBackend backend,
-            DatasetReader datasets,
-            FileSystem outputs,
-            LegLength length) {
-        this.store = store;
-        this.backend = backend;
-        this.datasets = datasets;
-        this.outputs = outputs;
-        trainer = new LegTrainer(store, backend, length);
-    }
 
     @Override
     public TrainingData openData(DataRequest request) {
@@ -66,12 +48,12 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
 
     @Override
     public RoundState prepareRound(RoundRequest request) {
-        return ActivityBoundary.call(progress -> trainer.prepare(request));
+        return ActivityBoundary.call(progress -> new LegTrainer(store, backend, length).prepare(request));
     }
 
     @Override
     public LegResult trainLeg(LegRequest request) {
-        return ActivityBoundary.call(reporter -> trainer.run(request, reporter::report));
+        return ActivityBoundary.call(reporter -> new LegTrainer(store, backend, length).run(request, reporter::report));
     }
 
     @Override
@@ -84,20 +66,16 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
                     .hex();
             return store.find(key)
                     .map(known -> StoredJson.readOrLost(store, known, Validation.class))
-                    .orElseGet(() -> validate(request, key, alive(progress)));
+                    .orElseGet(() -> validate(request, key, () -> progress.finished(0)));
         });
     }
 
     private Validation validate(ValidationRequest request, String key, Runnable alive) {
-        Validation metrics = withModel(
+        Validation found = withModel(
                 request.model(), model -> backend.validate(model, request.data().uri(), request.config(), alive));
-        Validation timed = new Validation(
-                request.step(),
-                System.currentTimeMillis(),
-                metrics.ap50(),
-                metrics.ap(),
-                metrics.segments(),
-                metrics.samples());
+        long now = System.currentTimeMillis();
+        Validation timed =
+                new Validation(request.step(), now, found.ap50(), found.ap(), found.segments(), found.samples());
         store.link(key, store.put(METRICS, Json.bytes(timed)));
         return timed;
     }
@@ -107,7 +85,7 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
         return ActivityBoundary.call(progress -> withModel(
                 request.model(),
                 model -> backend.nextLabels(
-                        model, request.data(), request.config(), request.output(), alive(progress))));
+                        model, request.data(), request.config(), request.output(), () -> progress.finished(0))));
     }
 
     private <T> T withModel(ArtifactRef files, Function<Path, T> work) {
@@ -122,9 +100,5 @@ public final class TrainingActivitiesImpl implements TrainingActivities {
     public String publishModel(PublishRequest request) {
         return ActivityBoundary.call(
                 progress -> new ModelPublisher(store).publish(request, new OutputFolder(outputs, request.output())));
-    }
-
-    private static Runnable alive(StepProgress progress) {
-        return () -> progress.finished(0);
     }
 }

@@ -23,33 +23,24 @@ import java.util.function.IntFunction;
  * added to that of the first. With the descriptors, what a vision transformer sees is added at stride 4.
  */
 final class Backbone extends Layer {
-    /** Layouts of the backbone: residual networks of four stages (He et al. 2016). */
-    enum Kind {
-        /** One plain block a stage, half as wide as ResNet-18: for a core. */
-        TINY(32, List.of(1, 1, 1, 1), false),
-        RESNET18(64, List.of(2, 2, 2, 2), false),
-        /** torchvision's resnet50. */
-        RESNET50(64, List.of(3, 4, 6, 3), true);
+    /**
+     * The layout of a residual network of four stages (He et al. 2016).
+     *
+     * @param width channels of the first layer
+     * @param bottleneck whether blocks are 1x1, 3x3, 1x1 convolutions instead of two of 3x3
+     */
+    record Kind(int width, List<Integer> blocks, boolean bottleneck) {
 
         private static final int WIDENING = 4;
 
-        /** Channels of the first layer. */
-        final int width;
-
-        private final List<Integer> blocks;
-
-        /** Whether blocks are 1x1, 3x3, 1x1 convolutions instead of two of 3x3. */
-        private final boolean bottleneck;
-
-        Kind(int width, List<Integer> blocks, boolean bottleneck) {
-            this.width = width;
-            this.blocks = blocks;
-            this.bottleneck = bottleneck;
-        }
-
-        /** The kind that {@code network.backbone} names. */
+        /** The kind that {@code network.backbone} names. The tiny one is for a single core. */
         static Kind of(String name) {
-            return valueOf(name.toUpperCase(Locale.ROOT));
+            return switch (name.toLowerCase(Locale.ROOT)) {
+                case "tiny" -> new Kind(32, List.of(1, 1, 1, 1), false);
+                case "resnet18" -> new Kind(64, List.of(2, 2, 2, 2), false);
+                case "resnet50" -> new Kind(64, List.of(3, 4, 6, 3), true);
+                default -> throw new IllegalArgumentException("no such backbone: " + name);
+            };
         }
 
         /** Channels inside the blocks of a stage, from 0. */

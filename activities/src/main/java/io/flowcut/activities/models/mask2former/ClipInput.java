@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.mask2former;
 
-
 import com.google.common.primitives.Bytes;
 import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.DisFlow;

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.DataType;
+import ai.djl.nn.Activation;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.HungarianAssignment;
@@ -108,9 +109,9 @@ record ClipMatcher(int points) {
     static NDArray cost(NDArray probabilities, NDArray logits, NDArray targets) {
         long points = targets.getShape().get(1);
         NDArray truth = targets.transpose();
-        NDArray inside = logits.getNDArrayInternal().sigmoid();
+        NDArray inside = Activation.sigmoid(logits);
         // The entropy of a point is softplus(x) - x * target, so two products suffice.
-        NDArray softPlus = MaskLoss.softPlus(logits).sum(new int[] {2}, true);
+        NDArray softPlus = Activation.softPlus(logits).sum(new int[] {2}, true);
         NDArray entropy = softPlus.sub(logits.matMul(truth)).div(points);
         NDArray common = inside.matMul(truth).mul(2).add(1);
         NDArray areas = targets.sum(new int[] {1});

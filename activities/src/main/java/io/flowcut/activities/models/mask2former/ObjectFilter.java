@@ -113,10 +113,8 @@ record ObjectFilter(double minScore) {
         List<ClipObject> separate = new ArrayList<>();
         for (int i = 0; i < joined.length; i++) {
             ClipObject object = objects.get(i);
-            if (!joined[i] && object.score() >= minScore) {
-                separate.add(object);
-            } else if (!joined[i] && part[i]) {
-                separate.add(object.scored(minScore));
+            if (!joined[i] && (object.score() >= minScore || part[i])) {
+                separate.add(object.scored(Math.max(minScore, object.score())));
             }
         }
         return separate;

@@ -46,7 +46,7 @@ final class PixelDecoder extends Layer {
     PixelDecoder(Backbone.Kind kind, NetworkConfig config) {
         int channels = config.channels();
         finest = config.fineMasks()
-                ? Optional.of(part("lateral0", new Projection(kind.width, channels, 1)))
+                ? Optional.of(part("lateral0", new Projection(kind.width(), channels, 1)))
                 : Optional.empty();
         for (int level = 0; level < LEVELS; level++) {
             laterals.add(part("lateral" + (level + 1), new Projection(kind.outer(level), channels, 1)));

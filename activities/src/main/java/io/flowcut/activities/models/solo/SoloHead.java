@@ -13,7 +13,6 @@ import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
-import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +39,6 @@ public final class SoloHead extends Layer {
 
     private static final int CELLS = PATCH / STRIDE;
     private static final int FEATURES = 24;
-
-    /** What is appended to the features of a pixel: 1, its row and column, and their squares. */
-    private static final int COORDINATES = 5;
 
     /** The dilations of the context blocks, which together see 15 patches across. */
     private static final int[] DILATIONS = {1, 2, 4};
@@ -75,8 +71,6 @@ public final class SoloHead extends Layer {
     private final Dense kernel;
     private final Dense kernelOut;
     private final Dense extent;
-    private final Tensor pixels;
-    private final Tensor centres;
 
     /** A residual block that lets a patch see its neighbours. */
     private record Context(Convolution in, Convolution out) {}
@@ -89,7 +83,7 @@ public final class SoloHead extends Layer {
      * @param classes (B, P, classes) logits
      * @param boxes empty unless the head {@linkplain NetworkConfig#predictsBoxes predicts them}
      * @param kernels (B, P, K)
-     * @param features (B, K, H / STRIDE, W / STRIDE)
+     * @param features (B, K, H / STRIDE, W / STRIDE); the last five are 1, the row and the column of a pixel, and their squares
      */
     public record Output<T>(T objectness, T quality, T classes, Optional<Boxes<T>> boxes, T kernels, T features) {}
 
@@ -121,8 +115,6 @@ public final class SoloHead extends Layer {
         kernel = part("kernel", dense(channels, channels, 1, 0));
         kernelOut = part("kernel_out", dense(channels, FEATURES + 1, 1, 0));
         extent = part("extent", dense(channels, boxes ? 4 : 3, 0.1, 0));
-        pixels = pixelCoordinates();
-        centres = patchCentres();
     }
 
     private static Dense dense(int in, int out, double gain, double bias) {
@@ -156,8 +148,9 @@ public final class SoloHead extends Layer {
                 .transpose(0, 3, 1, 2);
         NDArray fine = gelu(coarse.add(detail.apply(pass, images.mul(4).sub(2))));
         NDArray features = coarse.add(fusionOut.apply(pass, gelu(fusion.apply(pass, fine))));
-        NDArray coordinates = pass.constant(pixels).broadcast(batch, COORDINATES, rows * CELLS, columns * CELLS);
-
+        NDArray places = places(pass, CELLS).broadcast(batch, 2, rows * CELLS, columns * CELLS);
+        NDArray ones = places.get(":, :1").onesLike();
+        NDArray patches = places(pass, 1).reshape(1, 2, -1).swapAxes(1, 2);
         NDArray hidden = gelu(kernel.apply(pass, x));
         NDList own = Pass.exact(kernelOut.apply(pass, hidden)).split(new long[] {FEATURES}, 2);
         NDList place = Pass.exact(extent.apply(pass, config.predictsBoxes() ? hidden : x))
@@ -167,14 +160,14 @@ public final class SoloHead extends Layer {
         Optional<Boxes<NDArray>> boxes = Optional.empty();
         if (config.predictsBoxes()) {
             NDArray size = EngineArrays.scale(place.get(1).exp(), FIRST_SIZE);
-            NDArray middle = place.get(0).mul(size).add(pass.constant(centres));
+            NDArray middle = place.get(0).mul(size).add(patches);
             NDArray half = EngineArrays.scale(size, 0.5);
             boxes = Optional.of(new Boxes<>(middle.sub(half), middle.add(half)));
             // Only their own loss moves the boxes.
             centre = middle.stopGradient();
             penalty = size.stopGradient().pow(-2).mul(PENALTY);
         } else {
-            centre = EngineArrays.scale(place.get(0), unit()).add(pass.constant(centres));
+            centre = EngineArrays.scale(place.get(0), unit()).add(patches);
             penalty = EngineArrays.scale(place.get(1).exp(), 1 / (unit() * unit()))
                     .broadcast(centre.getShape());
         }
@@ -187,7 +180,7 @@ public final class SoloHead extends Layer {
                 Pass.exact(classes.apply(pass, x)),
                 boxes,
                 NDArrays.concat(new NDList(own.get(0), bias, pull.add(pull), penalty.neg()), 2),
-                Pass.exact(features).concat(coordinates, 1));
+                NDArrays.concat(new NDList(Pass.exact(features), ones, places, places.square()), 1));
     }
 
     /** Further down, its gradients would be subnormal numbers, with which a CPU computes many times as slowly. */
@@ -267,32 +260,16 @@ public final class SoloHead extends Layer {
                 .div(graph.constant(cellsPerPatch));
     }
 
-    private Tensor pixelCoordinates() {
-        int width = columns * CELLS;
-        int size = rows * CELLS * width;
-        float[] values = new float[COORDINATES * size];
+    /** The same in the engine, for one image. */
+    private NDArray places(Pass pass, int cellsPerPatch) {
+        int width = columns * cellsPerPatch;
+        int size = rows * cellsPerPatch * width;
+        float[] values = new float[2 * size];
         for (int i = 0; i < size; i++) {
-            float y = middle(i / width) / CELLS;
-            float x = middle(i % width) / CELLS;
-            values[i] = 1;
-            values[size + i] = y;
-            values[2 * size + i] = x;
-            values[3 * size + i] = y * y;
-            values[4 * size + i] = x * x;
+            int row = i / width;
+            values[i] = (row + 0.5f) / cellsPerPatch;
+            values[size + i] = (i % width + 0.5f) / cellsPerPatch;
         }
-        return new Tensor(new long[] {1, COORDINATES, rows * CELLS, width}, values);
-    }
-
-    private Tensor patchCentres() {
-        float[] values = new float[2 * rows * columns];
-        for (int i = 0; i < rows * columns; i++) {
-            values[2 * i] = middle(i / columns);
-            values[2 * i + 1] = middle(i % columns);
-        }
-        return new Tensor(new long[] {1, (long) rows * columns, 2}, values);
-    }
-
-    private static float middle(int cell) {
-        return cell + 0.5f;
+        return pass.constant(values, 1, 2, size / width, width);
     }
 }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.trained;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.nn.Activation;
 import io.flowcut.activities.models.layers.EngineArrays;
 
 /** The terms by which masks are compared in training, with the weights that Mask2Former gives them. */
@@ -22,7 +23,7 @@ public final class MaskLoss {
     /** Binary cross entropy of masks, the mean over the points: (..., N) and (..., N) to (...). */
     public static NDArray crossEntropy(NDArray logits, NDArray targets) {
         int axis = logits.getShape().dimension() - 1;
-        return softPlus(logits).sub(logits.mul(targets)).mean(new int[] {axis});
+        return Activation.softPlus(logits).sub(logits.mul(targets)).mean(new int[] {axis});
     }
 
     /**
@@ -31,14 +32,9 @@ public final class MaskLoss {
      */
     public static NDArray dice(NDArray logits, NDArray targets) {
         int[] axis = {logits.getShape().dimension() - 1};
-        NDArray inside = logits.getNDArrayInternal().sigmoid();
+        NDArray inside = Activation.sigmoid(logits);
         NDArray common = EngineArrays.scale(inside.mul(targets).sum(axis), 2).add(1);
         NDArray both = inside.sum(axis).add(targets.sum(axis)).add(1);
         return common.div(both).neg().add(1);
-    }
-
-    /** log(1 + exp(x)). */
-    public static NDArray softPlus(NDArray logits) {
-        return logits.getNDArrayInternal().softPlus();
     }
 }

@@ -2,6 +2,8 @@ package io.flowcut.activities.training.experiments;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Bytes;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.scene.SceneGraph;
 import io.flowcut.activities.models.solo.SoloGraph;
@@ -14,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -63,8 +64,7 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
     }
 
     private ObjectNode mlModel() {
-        ObjectNode model = Json.COMPACT.createObjectNode();
-        model.put("artifact_path", "model");
+        ObjectNode model = Json.COMPACT.createObjectNode().put("artifact_path", "model");
         model.putObject("flavors")
                 .putObject("flowcut")
                 .put("description", ModelDescription.FILE)
@@ -120,24 +120,15 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
     }
 
     private static ObjectNode tensor(ArrayNode specs, String type, int... shape) {
-        ObjectNode spec = specs.addObject();
-        spec.put("type", "tensor");
-        ArrayNode sizes = spec.putObject("tensor-spec").put("dtype", type).putArray("shape");
-        Arrays.stream(shape).forEach(sizes::add);
+        ObjectNode spec = specs.addObject().put("type", "tensor");
+        spec.putObject("tensor-spec").put("dtype", type).putPOJO("shape", shape);
         return spec;
     }
 
     /** Content of the example: the first frame of a clip, (1, H, W, 3). */
     private static byte[] example(TrainingClip clip) {
-        int[][][] frame = new int[clip.height()][clip.width()][3];
-        int at = 0;
-        for (int[][] row : frame) {
-            for (int[] pixel : row) {
-                for (int c = 0; c < 3; c++) {
-                    pixel[c] = clip.pictures().rgb()[at++] & 0xFF;
-                }
-            }
-        }
-        return Json.bytes(new int[][][][] {frame});
+        List<Byte> frame = Bytes.asList(clip.pictures().rgb()).subList(0, 3 * clip.width() * clip.height());
+        List<List<Integer>> pixels = Lists.partition(Lists.transform(frame, Byte::toUnsignedInt), 3);
+        return Json.bytes(List.of(Lists.partition(pixels, clip.width())));
     }
 }

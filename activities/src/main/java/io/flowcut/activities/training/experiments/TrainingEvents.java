@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
@@ -15,7 +16,6 @@ import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.RoundResult;
@@ -23,7 +23,6 @@ import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
 import io.flowcut.workflows.training.TrainingData;
-import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.TrainingRequest.TrainingState;
 import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.upgrade.AddedFields;
@@ -39,29 +38,22 @@ import java.util.TreeMap;
  * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
  * request and the store alone, so that it may be told again and again.
  *
+ * @param run that of the whole training
  * @param columns those of the dataset, a JSON array; labels of a later round have those of the first
  */
 record TrainingEvents(
-        TrackingRequest request, WorkflowRun workflow, TrackingServer server, ArtifactStore store, String columns) {
-    private static final int DIGEST_DIGITS = 12;
+        TrackingRequest request,
+        LinkedRun run,
+        WorkflowRun workflow,
+        TrackingServer server,
+        ArtifactStore store,
+        String columns) {
 
     private TrainingState state() {
         return request.training().resumeFrom().orElseThrow();
     }
 
-    /**
-     * Finds the run of this training again: other content under the same name is another run. The workflow's id would not do,
-     * for an application may use one id for many requests.
-     */
-    String key() {
-        return key(request.training(), state().first());
-    }
-
-    static String key(TrainingRequest training, TrainingData data) {
-        return WorkflowIds.training(training) + "-" + data.digest().substring(0, DIGEST_DIGITS);
-    }
-
-    RunStarted started() {
+    private RunStarted started() {
         Map<String, String> tags = tags(state().first());
         tags.put("flowcut.workflowId", workflow.id());
         tags.put("flowcut.workflowRunId", workflow.runId());
@@ -69,20 +61,11 @@ record TrainingEvents(
         Optional<String> page = server.workflowPage(workflow);
         page.ifPresent(url -> tags.put("flowcut.workflowUrl", url));
         String name = "`" + workflow.id() + "`";
-        tags.put(
-                "mlflow.note.content",
-                "Training of a video instance segmentation model by FlowCut. Temporal workflow "
-                        + page.map(url -> "[" + name + "](" + url + ")").orElse(name) + ", namespace `"
-                        + workflow.namespace() + "`.");
-        return new RunStarted(server.tracking().experiment(), name(), state().begunMillis(), params(), tags);
-    }
-
-    private String name() {
-        return name(request.training(), state().first());
-    }
-
-    static String name(TrainingRequest training, TrainingData data) {
-        return "train " + training.name() + ": " + data.name() + ", " + data.segments() + " segments";
+        String link = page.map(url -> "[" + name + "](" + url + ")").orElse(name);
+        String note =
+                "Training of a video instance segmentation model by FlowCut. Temporal workflow %s, namespace `%s`.";
+        tags.put("mlflow.note.content", note.formatted(link, workflow.namespace()));
+        return new RunStarted(run.experiment(), run.name(), state().begunMillis(), params(), tags);
     }
 
     private Map<String, String> tags(TrainingData data) {
@@ -99,9 +82,9 @@ record TrainingEvents(
     /** The configuration as the flat parameters of a run: {@code section.key}. */
     private Map<String, String> params() {
         Map<String, String> params = new TreeMap<>();
+        TrainingConfig config = request.training().config();
         for (RecordComponent component : TrainingConfig.class.getRecordComponents()) {
-            Record section =
-                    (Record) AddedFields.value(component, request.training().config());
+            Record section = (Record) AddedFields.value(component, config);
             String name = section.getClass().getAnnotation(Section.class).value();
             for (RecordComponent key : section.getClass().getRecordComponents()) {
                 params.put(name + "." + key.getName(), String.valueOf(AddedFields.value(key, section)));
@@ -112,14 +95,14 @@ record TrainingEvents(
 
     /** Everything but the files and the end of a training that has a model. */
     void append(OutputOutbox outbox) {
-        outbox.append(key(), started());
-        outbox.append(key(), dataset(state().first()));
+        outbox.append(run.key(), started());
+        outbox.append(run.key(), dataset(state().first()));
         for (RoundResult round : state().finished()) {
             String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
             outbox.append(key, curve(Optional.of(round.curve()), round.last()));
             outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
         }
-        outbox.append(key(), new MetricsLogged(figures()));
+        outbox.append(run.key(), new MetricsLogged(metrics()));
         List<String> atWork = new ArrayList<>();
         RoundState now = state().round();
         if (now.round() > state().finished().size()) {
@@ -127,7 +110,7 @@ record TrainingEvents(
             outbox.append(key, curve(now.checkpoint(), now.last()));
             atWork.add(key);
         }
-        atWork.add(key());
+        atWork.add(run.key());
         if (request.stage() == Stage.FAILED || request.stage() == Stage.KILLED) {
             RunEnded end = new RunEnded(Status.valueOf(request.stage().name()), System.currentTimeMillis());
             for (String key : atWork) {
@@ -143,17 +126,17 @@ record TrainingEvents(
         Map<String, String> tags =
                 Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
         OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
-                .ifPresent(run -> outbox.append(key(), new RunsLinked("dataset", List.of(run))));
+                .ifPresent(linked -> outbox.append(run.key(), new RunsLinked("dataset", List.of(linked))));
     }
 
     /** Returns the key of the round's run. */
     private String appendRound(OutputOutbox outbox, int round, TrainingData data, long startedMillis) {
-        String key = key() + "-round-" + round;
+        String key = run.key() + "-round-" + round;
         Map<String, String> tags = tags(data);
         tags.put("flowcut.round", Integer.toString(round));
-        String experiment = server.tracking().experiment();
-        String name = name() + ", round " + round;
-        outbox.append(key, new RunStarted(experiment, name, startedMillis, params(), tags, Optional.of(key())));
+        String name = run.name() + ", round " + round;
+        outbox.append(
+                key, new RunStarted(run.experiment(), name, startedMillis, params(), tags, Optional.of(run.key())));
         outbox.append(key, dataset(data));
         return key;
     }
@@ -167,15 +150,15 @@ record TrainingEvents(
     private MetricsLogged curve(Optional<ArtifactRef> checkpoint, Optional<Validation> last) {
         List<MetricPoint> metrics = new ArrayList<>();
         for (Curve.Point point : Curve.of(store, checkpoint, last)) {
-            point.values()
-                    .forEach((name, value) ->
-                            metrics.add(new MetricPoint(name, value, point.timeMillis(), point.step())));
+            for (Map.Entry<String, Double> value : point.values().entrySet()) {
+                metrics.add(new MetricPoint(value.getKey(), value.getValue(), point.timeMillis(), point.step()));
+            }
         }
         return new MetricsLogged(metrics);
     }
 
-    /** The figures of every finished round on the run of the training, with the number of the round as step. */
-    private List<MetricPoint> figures() {
+    /** The metrics of every finished round on the run of the training, with the number of the round as step. */
+    private List<MetricPoint> metrics() {
         List<MetricPoint> points = new ArrayList<>();
         for (RoundResult round : state().finished()) {
             // As it is kept: a training that is done again from the store says the same.
@@ -185,29 +168,24 @@ record TrainingEvents(
                     : curve.get(curve.size() - 1).timeMillis();
             points.add(new MetricPoint("round/steps", round.steps(), time, round.round()));
             points.add(new MetricPoint("round/setbacks", round.setbacks(), time, round.round()));
-            round.model().validation().ifPresent(figures -> {
-                points.add(new MetricPoint(Curve.AP50, figures.ap50(), time, round.round()));
-                points.add(new MetricPoint(Curve.AP, figures.ap(), time, round.round()));
+            round.model().validation().ifPresent(metrics -> {
+                points.add(new MetricPoint(Curve.AP50, metrics.ap50(), time, round.round()));
+                points.add(new MetricPoint(Curve.AP, metrics.ap(), time, round.round()));
             });
         }
         return points;
     }
 
-    /** The best model as a version of the one that the request names. */
-    Optional<ModelRegistered> registration(RoundResult best) {
-        return request.training()
-                .registerAs()
-                .map(name -> new ModelRegistered(
-                        name,
-                        "model",
-                        "Round " + best.round() + " of the training " + name() + ", Temporal workflow `" + workflow.id()
-                                + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.",
-                        Curve.AP50,
-                        best.model().validation().map(Validation::ap50),
-                        state().first().validationDigest(),
-                        Map.of(
-                                "flowcut.workflowId", workflow.id(),
-                                "flowcut.datasetDigest", best.data().digest(),
-                                "flowcut.version", server.version())));
+    /** The best model as a version of the registered one of this name. */
+    ModelRegistered registration(String name, RoundResult best) {
+        String description = "Round " + best.round() + " of the training " + run.name() + ", Temporal workflow `"
+                + workflow.id() + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.";
+        Optional<Double> metric = best.model().validation().map(Validation::ap50);
+        Map<String, String> tags = Map.of(
+                "flowcut.workflowId", workflow.id(),
+                "flowcut.datasetDigest", best.data().digest(),
+                "flowcut.version", server.version());
+        return new ModelRegistered(
+                name, "model", description, Curve.AP50, metric, state().first().validationDigest(), tags);
     }
 }

@@ -16,6 +16,7 @@ import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
@@ -39,10 +40,16 @@ import org.slf4j.LoggerFactory;
 public record TrainingTracker(
         TrackingServer target, DatasetReader datasets, TrainingBackend backend, ArtifactStore store, FileSystem files) {
     private static final Logger log = LoggerFactory.getLogger(TrainingTracker.class);
+    private static final int DIGEST_DIGITS = 12;
 
-    /** The run that a training on a dataset has, or will have. */
+    /**
+     * The run that a training on a dataset has, or will have. Other content under the same name is another run. The workflow's id would not
+     * do as its key, for an application may use one id for many requests.
+     */
     public static LinkedRun run(TrainingRequest training, TrainingData data, String experiment) {
-        return new LinkedRun(TrainingEvents.name(training, data), experiment, TrainingEvents.key(training, data));
+        String name = "train " + training.name() + ": " + data.name() + ", " + data.segments() + " segments";
+        String key = WorkflowIds.training(training) + "-" + data.digest().substring(0, DIGEST_DIGITS);
+        return new LinkedRun(name, experiment, key);
     }
 
     /** @param alive to be called now and then; throws when the work shall stop */
@@ -55,7 +62,8 @@ public record TrainingTracker(
         TrainingRequest training = request.training();
         TrainingState state = training.resumeFrom().orElseThrow();
         String columns = datasets.columns(state.first().uri());
-        TrainingEvents events = new TrainingEvents(request, workflow, target, store, columns);
+        LinkedRun run = run(training, state.first(), tracking.experiment());
+        TrainingEvents events = new TrainingEvents(request, run, workflow, target, store, columns);
         Location output = Location.of(training.output());
         try (WorkFolder work = new WorkFolder();
                 OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
@@ -64,11 +72,11 @@ public record TrainingTracker(
             if (finished) {
                 appendModel(outbox, events, training, alive);
             } else {
-                appendSamples(outbox, events, work.path(), state.round());
+                appendSamples(outbox, run.key(), work.path(), state.round());
             }
             Pushed pushed = outbox.send(tracking, alive);
             return new Tracked(
-                    Optional.ofNullable(pushed.pages().get(events.key())),
+                    Optional.ofNullable(pushed.pages().get(run.key())),
                     pushed.warning(trouble -> later(trouble, output, finished)));
         } catch (TrackingException e) {
             return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), output, finished)));
@@ -81,13 +89,13 @@ public record TrainingTracker(
     }
 
     /** Adds what the model saw at the last validation. */
-    private void appendSamples(OutputOutbox outbox, TrainingEvents events, Path folder, RoundState round) {
+    private void appendSamples(OutputOutbox outbox, String key, Path folder, RoundState round) {
         round.last()
                 .ifPresent(metrics -> metrics.samples().ifPresent(sheet -> {
                     String name = "samples/round-" + round.round() + "-step-" + metrics.step() + ".png";
                     Path copy = folder.resolve(sheet.sha256());
                     store.copy(sheet, copy);
-                    outbox.append(events.key(), new ArtifactLogged(copy.toString(), name));
+                    outbox.append(key, new ArtifactLogged(copy.toString(), name));
                 }));
     }
 
@@ -99,16 +107,17 @@ public record TrainingTracker(
                 .reduce((first, second) -> second)
                 .orElseThrow();
         Location folder = Location.of(training.output());
+        String key = events.run().key();
         alive.run();
         if (training.registerAs().isPresent()) {
             describeModel(training, best, new OutputFolder(files, training.output()));
         }
-        appendFiles(outbox, events, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
-        events.registration(best).ifPresent(event -> outbox.append(events.key(), event));
+        appendFiles(outbox, key, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
+        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, best)));
         // The largest files last: what comes after an artifact waits for it.
-        appendFiles(outbox, events, folder, List.of("checkpoints"));
+        appendFiles(outbox, key, folder, List.of("checkpoints"));
         long end = rounds.get(rounds.size() - 1).endedMillis();
-        outbox.append(events.key(), new RunEnded(Status.FINISHED, end));
+        outbox.append(key, new RunEnded(Status.FINISHED, end));
     }
 
     /** What MLflow's clients know a model by: MLmodel with its signature, and an example of its input. */
@@ -121,7 +130,7 @@ public record TrainingTracker(
         }
     }
 
-    private void appendFiles(OutputOutbox outbox, TrainingEvents events, Location folder, List<String> parts) {
+    private void appendFiles(OutputOutbox outbox, String key, Location folder, List<String> parts) {
         for (String part : parts) {
             List<Location> found = new ArrayList<>();
             files.stat(folder.resolve(part)).ifPresent(entry -> {
@@ -135,7 +144,7 @@ public record TrainingTracker(
                     .filter(file -> !file.name().startsWith("."))
                     .map(file -> file.in(folder))
                     .sorted()
-                    .forEach(path -> outbox.appendFile(events.key(), path));
+                    .forEach(path -> outbox.appendFile(key, path));
         }
     }
 }

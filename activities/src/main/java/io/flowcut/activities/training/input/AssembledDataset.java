@@ -64,9 +64,8 @@ public final class AssembledDataset implements AutoCloseable {
      */
     public Path file(String name) {
         Location file = folder.resolve(name);
-        try (InputStream in = files.open(file)
-                .orElseThrow(() -> badInput(
-                        uri, "no " + name + " there; expected the output folder of flowcut dataset assemble"))) {
+        String absent = "no " + name + " there; expected the output folder of flowcut dataset assemble";
+        try (InputStream in = files.open(file).orElseThrow(() -> badInput(uri, absent))) {
             if (file.path().isPresent()) {
                 return file.path().get();
             }
@@ -75,7 +74,7 @@ public final class AssembledDataset implements AutoCloseable {
             Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
             return copy;
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be copied: " + e.getMessage(), e);
+            throw FlowCutException.storage(file, "cannot be copied: " + e.getMessage(), e);
         }
     }
 
@@ -83,11 +82,11 @@ public final class AssembledDataset implements AutoCloseable {
         try {
             JsonNode description = Json.COMPACT.readTree(file.toFile());
             if (!description.path("digest").isTextual()) {
-                throw badInput(file.toString(), "it lacks digest");
+                throw badInput(file, "it lacks digest");
             }
             return description;
         } catch (IOException e) {
-            throw badInput(file.toString(), "not JSON: " + cause(e));
+            throw badInput(file, "not JSON: " + cause(e));
         }
     }
 
@@ -133,7 +132,7 @@ public final class AssembledDataset implements AutoCloseable {
      */
     public DatasetSide train() {
         DatasetSide train = new DatasetSide(VisFile.open(file("train.json")), videos);
-        if (train.size() == 0) {
+        if (train.isEmpty()) {
             throw badInput(uri, "train.json has no segments with objects: nothing to train on");
         }
         return train;
@@ -165,7 +164,7 @@ public final class AssembledDataset implements AutoCloseable {
             try {
                 Files.deleteIfExists(copy);
             } catch (IOException e) {
-                throw FlowCutException.storage(copy.toString(), "cannot be removed: " + e.getMessage(), e);
+                throw FlowCutException.storage(copy, "cannot be removed: " + e.getMessage(), e);
             }
         }
     }
@@ -192,16 +191,17 @@ public final class AssembledDataset implements AutoCloseable {
             @JsonProperty(required = true) int height,
             @Nullable Rle ignored,
             boolean annotated,
-            @Nullable List<FrameRange> complete,
+            List<FrameRange> complete,
             List<TrackMask> negatives) {
 
         public DatasetVideo {
             // JSON has them only where there are some.
+            complete = complete == null ? List.of() : complete;
             negatives = negatives == null ? List.of() : negatives;
         }
         /** Whether a person says that no object is missing in some frames. */
-        boolean isComplete(List<Integer> indices) {
-            return complete != null && indices.stream().allMatch(frame -> FrameRanges.contain(complete, frame));
+        public boolean isComplete(List<Integer> indices) {
+            return indices.stream().allMatch(frame -> FrameRanges.contain(complete, frame));
         }
 
         private DatasetVideo at(String place) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource.ObjectLabel;
@@ -9,7 +10,7 @@ import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.models.trained.Resampler.AxisTaps;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
@@ -32,6 +33,12 @@ final class ClipCanvas {
     /** Pixels of all frames below which an object is a sliver that teaches nothing. */
     private static final int LEAST_PIXELS = 8;
 
+    /** Grey levels by which the brightness changes at most. */
+    private static final double MOST_BRIGHTNESS = 64;
+
+    /** The factor 1 in the fixed-point arithmetic of colours. */
+    private static final int ONE = 1 << 10;
+
     private final int frames;
     private final int height;
     private final int width;
@@ -51,31 +58,37 @@ final class ClipCanvas {
     }
 
     /**
-     * Pictures of a segment: (h, w, 3) unsigned bytes each, w pixels wide.
+     * The frames of an example.
      *
-     * @param allDescriptors what each of them shows; empty where no network asks for it
+     * @param descriptors what each of them shows; empty where no network asks for it
      * @param ignored the pixels of the video that were not looked at; null where there are none
      */
     record Pictures(
-            List<byte[]> frames,
-            int width,
-            int height,
-            List<PatchDescriptors> allDescriptors,
+            List<RgbImage> frames,
+            List<PatchDescriptors> descriptors,
             @Nullable Rle ignored) {}
 
     /** Puts down the pictures and, of each object, its mask; what a placement leaves empty is grey. */
-    void place(Pictures pictures, List<Segment.SegmentObject> found, int firstMask, ClipPlacement placement) {
-        Resampler resampler = new Resampler(
-                placement.across(pictures.width(), width),
-                placement.down(pictures.height(), height),
-                pictures.width(),
-                3);
+    void place(Pictures pictures, List<SegmentObject> found, ClipPlacement placement) {
+        RgbImage first = pictures.frames().get(0);
+        Resampler resampler = placement.resampler(first.width(), first.height(), width, height, 3);
         for (int t = 0; t < frames; t++) {
-            resampler.process(pictures.frames().get(t), rgb, t * height * width * 3, GREY);
+            resampler.process(pictures.frames().get(t).pixels(), rgb, t * height * width * 3, GREY);
         }
-        placeDescriptors(pictures.allDescriptors(), placement);
-        for (Segment.SegmentObject object : largestFirst(found, firstMask)) {
-            byte[] mask = mask(object.masks().subList(firstMask, firstMask + frames), placement);
+        int columns = width / ClipFrames.CELL;
+        int rows = height / ClipFrames.CELL;
+        descriptors = new byte[pictures.descriptors().size() * rows * columns * PatchDescriptors.CHANNELS];
+        for (int t = 0; t < pictures.descriptors().size(); t++) {
+            PatchDescriptors one = pictures.descriptors().get(t);
+            placement
+                    .resampler(one.columns(), one.rows(), columns, rows, PatchDescriptors.CHANNELS)
+                    .process(one.values(), descriptors, t * rows * columns * PatchDescriptors.CHANNELS, GREY);
+        }
+        List<SegmentObject> largestFirst = new ArrayList<>(found);
+        largestFirst.sort(
+                Comparator.comparingLong(object -> -object.masks().get(0).area()));
+        for (SegmentObject object : largestFirst) {
+            byte[] mask = mask(object.masks(), placement);
             if (objects.size() == MOST_OBJECTS) {
                 hide(mask);
             } else {
@@ -104,24 +117,10 @@ final class ClipCanvas {
         }
     }
 
-    private void placeDescriptors(List<PatchDescriptors> allDescriptors, ClipPlacement placement) {
-        int cells = height / ClipFrames.CELL * (width / ClipFrames.CELL);
-        descriptors = new byte[allDescriptors.size() * cells * PatchDescriptors.CHANNELS];
-        for (int t = 0; t < allDescriptors.size(); t++) {
-            PatchDescriptors one = allDescriptors.get(t);
-            new Resampler(
-                            placement.across(one.columns(), width / ClipFrames.CELL),
-                            placement.down(one.rows(), height / ClipFrames.CELL),
-                            one.columns(),
-                            PatchDescriptors.CHANNELS)
-                    .process(one.values(), descriptors, t * cells * PatchDescriptors.CHANNELS, GREY);
-        }
-    }
-
     /** Pastes objects of another segment over what is there. */
-    void paste(Pictures pictures, List<Segment.SegmentObject> found, int firstMask, ClipPlacement placement) {
+    void paste(Pictures pictures, List<SegmentObject> found, ClipPlacement placement) {
         ClipCanvas other = new ClipCanvas(frames, height, width);
-        other.place(pictures, found, firstMask, placement);
+        other.place(pictures, found, placement);
         int base = objects.size();
         if (base + other.objects.size() > MOST_OBJECTS) {
             return;
@@ -186,19 +185,10 @@ final class ClipCanvas {
         return (row * side + side / 2) * width + cell % (width / side) * side + side / 2;
     }
 
-    private static List<Segment.SegmentObject> largestFirst(List<Segment.SegmentObject> found, int mask) {
-        List<Segment.SegmentObject> sorted = new ArrayList<>(found);
-        sorted.sort(Comparator.comparingLong((Segment.SegmentObject object) ->
-                        object.masks().get(mask).area())
-                .reversed());
-        return sorted;
-    }
-
     /** (T, H, W): at least 128 as an unsigned byte, so negative, where at least half of the pixel is inside. */
     private byte[] mask(List<Rle> masks, ClipPlacement placement) {
         Rle first = masks.get(0);
-        Resampler resampler = new Resampler(
-                placement.across(first.width(), width), placement.down(first.height(), height), first.width(), 1);
+        Resampler resampler = placement.resampler(first.width(), first.height(), width, height, 1);
         byte[] mask = new byte[labels.length];
         for (int t = 0; t < frames; t++) {
             BinaryMask whole = BinaryMask.empty(first.width(), first.height());
@@ -209,8 +199,28 @@ final class ClipCanvas {
     }
 
     /** Changes the colours of all that was put down. */
-    void change(ColourChange colours) {
-        colours.apply(rgb);
+    void recolour(SeededRandom random, double strength) {
+        recolour(rgb, random, strength);
+    }
+
+    /**
+     * A random change of brightness, contrast and saturation, in place; takes three numbers.
+     *
+     * @param strength 0 = none, to 1
+     */
+    static void recolour(byte[] rgb, SeededRandom random, double strength) {
+        double brightness = random.uniform(-strength, strength) * MOST_BRIGHTNESS;
+        double contrast = 1 + random.uniform(-strength, strength);
+        int saturation = (int) Math.round(ONE * (1 + random.uniform(-strength, strength)));
+        long gain = Math.round(ONE * contrast);
+        int shift = (int) Math.round(128 + brightness - 128 * contrast);
+        for (int i = 0; i < rgb.length; i += 3) {
+            int grey = (77 * (rgb[i] & 0xff) + 150 * (rgb[i + 1] & 0xff) + 29 * (rgb[i + 2] & 0xff)) >> 8;
+            for (int at = i; at < i + 3; at++) {
+                int saturated = grey * ONE + saturation * ((rgb[at] & 0xff) - grey);
+                rgb[at] = (byte) Math.max(0, Math.min(255, (int) ((saturated * gain) >> 20) + shift));
+            }
+        }
     }
 
     /** The clip, with those objects of which something is left to see. */
@@ -256,61 +266,12 @@ final class ClipCanvas {
             return new ClipPlacement(mirrored, scale, left, top);
         }
 
-        /** Taps from a picture's rows to the input's. */
-        AxisTaps across(int source, int width) {
+        /** From a picture of one size to an input of another. */
+        Resampler resampler(int columns, int rows, int width, int height, int channels) {
             double start = mirrored ? 1 - (1 - left) / scale : -left / scale;
-            return AxisTaps.of(source, width, source * start, source * (start + 1 / scale), mirrored);
-        }
-
-        /** Taps from a picture's columns to the input's. */
-        AxisTaps down(int source, int height) {
-            return AxisTaps.of(source, height, source * -top / scale, source * (1 - top) / scale, false);
-        }
-    }
-
-    /**
-     * A change of brightness, contrast and saturation; the same for all frames of a clip.
-     *
-     * @param brightness added, in grey levels
-     * @param contrast factor of the distance to middle grey
-     * @param saturation factor of the distance to the pixel's own grey
-     */
-    record ColourChange(double brightness, double contrast, double saturation) {
-        private static final double MOST_BRIGHTNESS = 64;
-        private static final int ONE = 1 << 10;
-
-        /**
-         * A random change; takes three numbers.
-         *
-         * @param strength 0 = none, to 1
-         */
-        static ColourChange random(SeededRandom random, double strength) {
-            return new ColourChange(
-                    random.uniform(-strength, strength) * MOST_BRIGHTNESS,
-                    1 + random.uniform(-strength, strength),
-                    1 + random.uniform(-strength, strength));
-        }
-
-        /** Changes pictures in place: red, green, blue as unsigned bytes. */
-        void apply(byte[] rgb) {
-            int gain = (int) Math.round(ONE * contrast);
-            int own = (int) Math.round(ONE * saturation);
-            int shift = (int) Math.round(128 + brightness - 128 * contrast);
-            for (int i = 0; i < rgb.length; i += 3) {
-                int red = rgb[i] & 0xff;
-                int green = rgb[i + 1] & 0xff;
-                int blue = rgb[i + 2] & 0xff;
-                int grey = (77 * red + 150 * green + 29 * blue) >> 8;
-                rgb[i] = changed(red, grey, own, gain, shift);
-                rgb[i + 1] = changed(green, grey, own, gain, shift);
-                rgb[i + 2] = changed(blue, grey, own, gain, shift);
-            }
-        }
-
-        private static byte changed(int value, int grey, int own, int gain, int shift) {
-            int saturated = grey * ONE + own * (value - grey);
-            int moved = (int) (((long) saturated * gain) >> 20) + shift;
-            return (byte) Math.max(0, Math.min(255, moved));
+            AxisTaps across = AxisTaps.of(columns, width, columns * start, columns * (start + 1 / scale), mirrored);
+            AxisTaps down = AxisTaps.of(rows, height, rows * -top / scale, rows * (1 - top) / scale, false);
+            return new Resampler(across, down, columns, channels);
         }
     }
 }

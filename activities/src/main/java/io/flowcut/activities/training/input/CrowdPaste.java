@@ -8,10 +8,11 @@ import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.training.input.ClipCanvas.ColourChange;
+import io.flowcut.activities.training.input.ClipCanvas.Cutout;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Pastes groups of objects into a frame, at all sizes and partly behind each other (after the copy-paste of Wang et al., Cut and Learn for
@@ -50,19 +51,23 @@ final class CrowdPaste {
     record Donor(RgbImage image, List<Segment.SegmentObject> objects, double stretch) {}
 
     /** @param mask in the donor's image */
-    private record Piece(Donor donor, BoxedMask mask, ObjectLabel label) {}
+    private record Piece(Donor donor, BoxedMask mask, ObjectLabel label) {
+
+        Cutout cutout(Box place, byte[] rgb, boolean mirrored) {
+            return new Cutout(place, rgb, PlaneFilter.resize(mask.inside(), place.width(), place.height()), mirrored);
+        }
+    }
 
     CrowdPaste(List<Donor> donors, SeededRandom random) {
         this.donors = donors;
         this.random = random;
         for (Donor donor : donors) {
+            RgbImage image = donor.image();
             for (Segment.SegmentObject object : donor.objects()) {
-                Rle mask = object.masks()
-                        .get(0)
-                        .resized(donor.image().width(), donor.image().height());
+                Rle mask = object.masks().get(0).resized(image.width(), image.height());
                 if (mask.area() >= LEAST_AREA) {
-                    pieces.add(
-                            new Piece(donor, BoxedMask.of(mask), new ObjectLabel(object.className(), object.score())));
+                    ObjectLabel label = new ObjectLabel(object.className(), object.score());
+                    pieces.add(new Piece(donor, BoxedMask.of(mask), label));
                 }
             }
         }
@@ -95,12 +100,10 @@ final class CrowdPaste {
             last = size.width();
             Box place = size.moved(
                     (int) x - size.width() / 2, (int) (ground + usual * random.uniform(-0.15, 0.15)) - size.height());
-            byte[] rgb = pixels(piece.donor().image(), piece.mask().box(), size);
-            ColourChange.random(random, COLOUR_CHANGE).apply(rgb);
-            canvas.paste(
-                    new ClipCanvas.Cutout(place, rgb, opacity(piece, size), random.uniform() < 0.5),
-                    piece.label(),
-                    random.uniform() < 0.5);
+            RgbImage cut = piece.donor().image().cut(piece.mask().box());
+            byte[] rgb = Resampler.resize(cut, size.width(), size.height()).pixels();
+            ClipCanvas.recolour(rgb, random, COLOUR_CHANGE);
+            canvas.paste(piece.cutout(place, rgb, random.uniform() < 0.5), piece.label(), random.uniform() < 0.5);
         }
     }
 
@@ -114,13 +117,11 @@ final class CrowdPaste {
         }
         Box source = size.moved(
                 random.integer(image.width() - size.width()), random.integer(image.height() - size.height()));
-        if (pieces.stream()
-                .noneMatch(piece ->
-                        piece.donor().equals(donor) && piece.mask().box().iou(source) > 0)) {
+        Stream<Piece> ofDonor = pieces.stream().filter(piece -> piece.donor().equals(donor));
+        if (ofDonor.noneMatch(piece -> piece.mask().box().meets(source))) {
             Box place =
                     size.moved(random.integer(width) - size.width() / 2, random.integer(height) - size.height() / 2);
-            canvas.paste(
-                    new ClipCanvas.Cutout(place, image.cut(source).pixels(), opacity(shape, size), false), null, true);
+            canvas.paste(shape.cutout(place, image.cut(source).pixels(), false), null, true);
         }
     }
 
@@ -155,14 +156,5 @@ final class CrowdPaste {
 
     private double logUniform(double low, double high) {
         return StrictMath.exp(random.uniform(StrictMath.log(low), StrictMath.log(high)));
-    }
-
-    private static byte[] pixels(RgbImage image, Box box, Box size) {
-        return new Resampler(box.width(), box.height(), size.width(), size.height(), 3)
-                .process(image.cut(box).pixels());
-    }
-
-    private static float[] opacity(Piece piece, Box size) {
-        return PlaneFilter.resize(piece.mask().inside(), size.width(), size.height());
     }
 }

@@ -1,20 +1,19 @@
 package io.flowcut.activities.training.input;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
-import io.flowcut.activities.training.input.ClipCanvas.ColourChange;
-import io.flowcut.activities.training.input.Examples.Example;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
@@ -46,7 +45,7 @@ public final class DatasetClips implements ClipSource {
     private static final long AUGMENTATION = 2;
 
     private final AssembledDataset dataset;
-    private final Examples examples;
+    private final List<Example> examples;
     private final List<String> classes;
     private final String digest;
     private final DatasetFrames frames;
@@ -54,7 +53,6 @@ public final class DatasetClips implements ClipSource {
     private final AugmentationConfig augmentation;
     private final long seed;
     private final int clipFrames;
-    private final boolean descriptors;
     private final int height;
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
@@ -62,7 +60,8 @@ public final class DatasetClips implements ClipSource {
     private boolean decoded;
     private int[] order = new int[0];
 
-    private DatasetClips(
+    /** @param cacheBytes limit to the frames that are kept in memory */
+    DatasetClips(
             AssembledDataset dataset,
             TrainingConfig config,
             Storage storage,
@@ -70,30 +69,32 @@ public final class DatasetClips implements ClipSource {
             long cacheBytes) {
         this.dataset = dataset;
         DatasetSide train = dataset.train();
-        examples = config.network().exportsGraph() ? new SingleFrames(train) : Examples.segments(train);
+        NetworkConfig network = config.network();
+        examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
-        inference = config.network().predictsBoxes() ? InputSize.of(config.network(), examples) : config.network();
-        augmentation = config.augmentation()
-                .zoomed((double) inference.width() / config.network().width());
+        inference = network.predictsBoxes() ? InputSize.of(network, examples) : network;
+        augmentation = config.augmentation().zoomed((double) inference.width() / network.width());
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
-        descriptors = config.network().look();
-        height = config.network().height();
-        width = config.network().width();
+        height = network.height();
+        width = network.width();
+        int length = examples.get(0).frames().size();
+        if (clipFrames > length) {
+            String range = "1 to " + length + ", the frames of a segment of " + dataset;
+            throw Settings.invalid("training.clipFrames", clipFrames, range);
+        }
         digest = StepKey.of("clips", VERSION)
                 .input(dataset.digest())
                 .input(clipFrames + " frames, seed " + seed)
-                .config(config.network())
+                .config(network)
                 .config(augmentation)
                 .hex();
+        int widest = (int) Math.ceil(width * augmentation.scaleMax());
+        int highest = (int) Math.ceil(height * augmentation.scaleMax());
         frames = new DatasetFrames(
-                storage,
-                descriptors ? Optional.of(objectness) : Optional.empty(),
-                (int) Math.ceil(width * augmentation.scaleMax()),
-                (int) Math.ceil(height * augmentation.scaleMax()),
-                cacheBytes);
-        ahead = new ReadAhead<>(
-                "flowcut-clips", this::make, 1, 2 * config.loop().batch());
+                storage, Optional.of(objectness).filter(any -> network.look()), widest, highest, cacheBytes);
+        int batch = config.loop().batch();
+        ahead = new ReadAhead<>("flowcut-clips", this::make, 1, 2 * batch);
     }
 
     /**
@@ -104,23 +105,10 @@ public final class DatasetClips implements ClipSource {
      *     longer than its segments
      */
     public static DatasetClips open(String uri, TrainingConfig config, Storage storage, ObjectnessNetwork objectness) {
-        return open(uri, config, storage, objectness, Runtime.getRuntime().maxMemory() / 8);
-    }
-
-    /** The same with a limit to the bytes of frames that are kept. */
-    static DatasetClips open(
-            String uri, TrainingConfig config, Storage storage, ObjectnessNetwork objectness, long cacheBytes) {
         AssembledDataset dataset = AssembledDataset.open(uri, storage);
         try {
-            DatasetClips clips = new DatasetClips(dataset, config, storage, objectness, cacheBytes);
-            int length = clips.examples.get(0).frames().size();
-            if (clips.clipFrames > length) {
-                throw Settings.invalid(
-                        "training.clipFrames",
-                        clips.clipFrames,
-                        "1 to " + length + ", the frames of a segment of " + uri);
-            }
-            return clips;
+            return new DatasetClips(
+                    dataset, config, storage, objectness, Runtime.getRuntime().maxMemory() / 8);
         } catch (RuntimeException e) {
             dataset.close();
             throw e;
@@ -163,21 +151,17 @@ public final class DatasetClips implements ClipSource {
     }
 
     private WholeFrameChoice choice() {
-        return new WholeFrameChoice(
-                dataset.videos().values().stream()
-                        .filter(video -> !video.split().equals("val"))
-                        .toList(),
-                examples,
-                frames);
+        List<DatasetVideo> videos = new ArrayList<>(dataset.videos().values());
+        videos.removeIf(video -> video.split().equals("val"));
+        return new WholeFrameChoice(videos, examples, frames);
     }
 
     private TrainingClip make(long position) {
         decodeSmallDataset();
-        Example host = examples.get(index(position));
         SeededRandom random = random(AUGMENTATION, position);
+        Example host = randomPart(examples.get(index(position)), random);
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
-        int first = firstFrame(random, host);
-        canvas.place(pictures(host, first), host.objects(), first, ClipPlacement.random(random, augmentation));
+        canvas.place(frames.pictures(host), host.objects(), ClipPlacement.random(random, augmentation));
         if (random.uniform() < augmentation.copyPaste()) {
             if (inference.predictsBoxes()) {
                 List<CrowdPaste.Donor> donors =
@@ -187,9 +171,8 @@ public final class DatasetClips implements ClipSource {
                 paste(canvas, random);
             }
         }
-        ColourChange colours = ColourChange.random(random, augmentation.colour());
         if (augmentation.colour() > 0) {
-            canvas.change(colours);
+            canvas.recolour(random, augmentation.colour());
         }
         return canvas.clip(host.complete());
     }
@@ -197,8 +180,7 @@ public final class DatasetClips implements ClipSource {
     /** A training reads most frames of a small dataset, and decoding them in order is much faster than seeking each. */
     private void decodeSmallDataset() {
         if (!decoded && inference.predictsBoxes() && size() <= SMALL_DATASET) {
-            for (int i = 0; i < size(); i++) {
-                Example example = examples.get(i);
+            for (Example example : examples) {
                 frames.read(example.video(), example.frames().get(0));
             }
         }
@@ -227,47 +209,23 @@ public final class DatasetClips implements ClipSource {
     }
 
     /** Of a segment that is longer than a clip, a random part. */
-    private int firstFrame(SeededRandom random, Example segment) {
+    private Example randomPart(Example segment, SeededRandom random) {
         int length = segment.frames().size();
-        int first = random.integer(Math.max(1, length - clipFrames + 1));
         if (length < clipFrames) {
-            throw FlowCutException.badInput(
-                    dataset.toString(), "a segment of " + length + " frames among longer ones; assemble it again");
+            throw badInput(dataset, "a segment of " + length + " frames among longer ones; assemble it again");
         }
-        return first;
-    }
-
-    private ClipCanvas.Pictures pictures(Example segment, int first) {
-        List<byte[]> pictures = new ArrayList<>(clipFrames);
-        List<PatchDescriptors> allDescriptors = new ArrayList<>();
-        for (int frame : segment.frames().subList(first, first + clipFrames)) {
-            pictures.add(frames.read(segment.video(), frame));
-            if (descriptors) {
-                allDescriptors.add(frames.descriptors(segment.video(), frame));
-            }
-        }
-        return new ClipCanvas.Pictures(
-                pictures,
-                frames.width(segment.video()),
-                frames.height(segment.video()),
-                allDescriptors,
-                segment.video().ignored());
+        return segment.part(random.integer(length - clipFrames + 1), clipFrames);
     }
 
     private CrowdPaste.Donor donor(SeededRandom random) {
-        int pool = Math.min(DONOR_POOL, size());
-        Example donor = examples.spread(random.integer(pool), pool);
-        DatasetVideo video = donor.video();
-        RgbImage image = new RgbImage(
-                frames.width(video),
-                frames.height(video),
-                frames.read(video, donor.frames().get(0)));
+        List<Example> pool = Example.spread(examples, DONOR_POOL);
+        Example donor = pool.get(random.integer(pool.size()));
+        RgbImage image = frames.read(donor.video(), donor.frames().get(0));
         return new CrowdPaste.Donor(image, donor.objects(), (double) width / image.width() * image.height() / height);
     }
 
     private void paste(ClipCanvas canvas, SeededRandom random) {
-        Example donor = examples.get(random.integer(size()));
-        int first = firstFrame(random, donor);
+        Example donor = randomPart(examples.get(random.integer(size())), random);
         List<Segment.SegmentObject> all = donor.objects();
         int sure = random.integer(all.size());
         List<Segment.SegmentObject> chosen = new ArrayList<>();
@@ -276,7 +234,7 @@ public final class DatasetClips implements ClipSource {
                 chosen.add(all.get(k));
             }
         }
-        canvas.paste(pictures(donor, first), chosen, first, ClipPlacement.random(random, augmentation));
+        canvas.paste(frames.pictures(donor), chosen, ClipPlacement.random(random, augmentation));
     }
 
     @Override

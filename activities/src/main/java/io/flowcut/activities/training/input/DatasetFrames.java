@@ -2,6 +2,8 @@ package io.flowcut.activities.training.input;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
@@ -9,28 +11,33 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
-import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
  * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit. They are kept in the scratch folder as well, because
- * seeking in a video takes longer than a step of training. Not thread-safe.
+ * seeking in a video takes longer than a step of training, and so are their patch descriptors. Not thread-safe.
  */
 public final class DatasetFrames implements AutoCloseable {
     private static final int VERSION = 1;
     private static final int OPEN_VIDEOS = 8;
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
 
-    private final Optional<DescriptorStore> seen;
+    private final Optional<ObjectnessNetwork> objectness;
+    private final Scratch scratch;
     private final PropagatedFeatures propagation = new PropagatedFeatures();
     private final LabelledVideos videos;
-    private final Scratch scratch;
     private final int width;
     private final int height;
     private final Cache<String, FrameSource> open = Caffeine.newBuilder()
@@ -39,94 +46,107 @@ public final class DatasetFrames implements AutoCloseable {
             .<String, FrameSource>evictionListener(
                     (name, source, cause) -> Objects.requireNonNull(source).close())
             .build();
-    private final Cache<Key, byte[]> frames;
+    private final Cache<Key, RgbImage> frames;
 
     private record Key(String video, int frame) {}
 
     /**
      * @param objectness gives patch descriptors; empty for a model that needs none
-     * @param width width that frames are reduced to, in pixels; smaller ones stay
-     * @param height height that frames are reduced to, in pixels; smaller ones stay
+     * @param width with the height, the size in pixels that frames are reduced to; smaller ones stay
      * @param limit bytes of frames that are kept
      */
     public DatasetFrames(Storage storage, Optional<ObjectnessNetwork> objectness, int width, int height, long limit) {
-        seen = objectness.map(network -> new DescriptorStore(network, storage.scratch()));
-        videos = new LabelledVideos(storage);
+        this.objectness = objectness;
         scratch = storage.scratch();
+        videos = new LabelledVideos(storage);
         this.width = width;
         this.height = height;
         frames = Caffeine.newBuilder()
                 .maximumWeight(limit)
-                .<Key, byte[]>weigher((key, pixels) -> pixels.length)
+                .<Key, RgbImage>weigher((key, image) -> image.pixels().length)
                 .executor(Runnable::run)
                 .build();
     }
 
-    /** Width of what is read from a video, in pixels. */
-    int width(DatasetVideo video) {
-        return Math.min(width, video.width());
-    }
-
-    /** Height of what is read from a video, in pixels. */
-    int height(DatasetVideo video) {
-        return Math.min(height, video.height());
-    }
-
     /**
-     * A frame.
+     * A frame, whose pixels are not to be changed.
      *
-     * @return (h, w, 3) unsigned bytes; not to be changed
      * @throws FlowCutException of type BadInput when the video is another than was labelled, or cannot be decoded
      */
-    byte[] read(DatasetVideo video, int frame) {
+    RgbImage read(DatasetVideo video, int frame) {
         return frames.get(new Key(video.name(), frame), key -> fromScratch(video, frame));
     }
 
-    private byte[] fromScratch(DatasetVideo video, int frame) {
+    private RgbImage fromScratch(DatasetVideo video, int frame) {
+        int columns = Math.min(width, video.width());
+        int rows = Math.min(height, video.height());
         String key = StepKey.of("reduced frame", VERSION)
                 .input(video.digest())
-                .input("frame " + frame + " at " + width(video) + "x" + height(video))
+                .input("frame " + frame + " at " + columns + "x" + rows)
                 .hex();
-        return scratch.read(key).orElseGet(() -> {
-            byte[] pixels = resized(decode(video, frame), width(video), height(video));
-            scratch.write(key, out -> out.write(pixels));
-            return pixels;
-        });
+        Optional<byte[]> known = scratch.read(key);
+        if (known.isPresent()) {
+            return new RgbImage(columns, rows, known.get());
+        }
+        RgbImage image = Resampler.resize(decode(video, frame), columns, rows);
+        scratch.write(key, out -> out.write(image.pixels()));
+        return image;
     }
 
-    /** What a frame shows. */
-    PatchDescriptors descriptors(DatasetVideo video, int frame) {
-        int first = PropagatedFeatures.frame(frame);
-        PatchDescriptors descriptors = seen.orElseThrow().read(video, first, index -> decode(video, index));
-        return frame == first
-                ? descriptors
-                : propagation.moved(descriptors, picture(video, first), picture(video, frame));
+    /** The descriptors of a key frame. When they are not known yet, those that follow are computed with them, one frame a core. */
+    private PatchDescriptors descriptors(DatasetVideo video, int first) {
+        StepKey key = StepKey.of("look", VERSION)
+                .input(video.digest())
+                .input(ShippedModel.OBJECTNESS.use().sha256());
+        Optional<byte[]> known = scratch.read(key.input("frame " + first).hex());
+        if (known.isPresent()) {
+            ByteBuffer in = ByteBuffer.wrap(known.get());
+            return new PatchDescriptors(
+                    in.getInt(), in.getInt(), Arrays.copyOfRange(in.array(), in.position(), in.limit()));
+        }
+        List<RgbImage> images = new ArrayList<>();
+        for (int t = first; t < video.frames() && images.size() < CORES; t += PropagatedFeatures.EVERY) {
+            images.add(decode(video, t));
+        }
+        List<PatchDescriptors> all = images.parallelStream()
+                .map(objectness.orElseThrow()::descriptors)
+                .toList();
+        for (int i = 0; i < all.size(); i++) {
+            PatchDescriptors one = all.get(i);
+            byte[] bytes = Bytes.concat(Ints.toByteArray(one.rows()), Ints.toByteArray(one.columns()), one.values());
+            int frame = first + i * PropagatedFeatures.EVERY;
+            scratch.write(key.input("frame " + frame).hex(), out -> out.write(bytes));
+        }
+        return all.get(0);
     }
 
-    private RgbImage picture(DatasetVideo video, int frame) {
-        return new RgbImage(width(video), height(video), read(video, frame));
-    }
-
-    /**
-     * All frames of a segment at exactly the size that frames are reduced to.
-     */
-    public ClipFrames read(LabelledSegment segment) {
-        DatasetVideo video = segment.video();
-        ByteArrayOutputStream rgb = new ByteArrayOutputStream();
-        ByteArrayOutputStream descriptors = new ByteArrayOutputStream();
-        for (int frame : segment.segment().frames()) {
-            rgb.writeBytes(resized(picture(video, frame), width, height));
-            if (seen.isPresent()) {
-                descriptors.writeBytes(PropagatedFeatures.scaled(descriptors(video, frame), width, height));
+    /** The frames of an example, with their descriptors if the model needs them. */
+    ClipCanvas.Pictures pictures(Example example) {
+        DatasetVideo video = example.video();
+        List<RgbImage> images = new ArrayList<>();
+        List<PatchDescriptors> descriptors = new ArrayList<>();
+        for (int frame : example.frames()) {
+            RgbImage image = read(video, frame);
+            images.add(image);
+            if (objectness.isPresent()) {
+                int first = PropagatedFeatures.frame(frame);
+                PatchDescriptors ofFirst = descriptors(video, first);
+                descriptors.add(frame == first ? ofFirst : propagation.moved(ofFirst, read(video, first), image));
             }
         }
-        return new ClipFrames(rgb.toByteArray(), descriptors.toByteArray());
+        return new ClipCanvas.Pictures(images, descriptors, video.ignored());
     }
 
-    private static byte[] resized(RgbImage image, int width, int height) {
-        return width == image.width() && height == image.height()
-                ? image.pixels()
-                : new Resampler(image.width(), image.height(), width, height, 3).process(image.pixels());
+    /** The same at exactly the size that frames are reduced to. */
+    public ClipFrames clip(Example example) {
+        ClipCanvas.Pictures pictures = pictures(example);
+        ByteArrayOutputStream rgb = new ByteArrayOutputStream();
+        for (RgbImage image : pictures.frames()) {
+            rgb.writeBytes(Resampler.resize(image, width, height).pixels());
+        }
+        ByteArrayOutputStream descriptors = new ByteArrayOutputStream();
+        pictures.descriptors().forEach(one -> descriptors.writeBytes(PropagatedFeatures.scaled(one, width, height)));
+        return new ClipFrames(rgb.toByteArray(), descriptors.toByteArray());
     }
 
     /** A frame at its own size, which is not kept. */
@@ -143,7 +163,7 @@ public final class DatasetFrames implements AutoCloseable {
     /** Bytes of the frames that are kept now. */
     long held() {
         return frames.asMap().values().stream()
-                .mapToLong(pixels -> pixels.length)
+                .mapToLong(image -> image.pixels().length)
                 .sum();
     }
 

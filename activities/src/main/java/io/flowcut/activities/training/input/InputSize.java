@@ -2,7 +2,7 @@ package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.workflows.config.NetworkConfig;
-import java.util.stream.IntStream;
+import java.util.List;
 
 /** Chooses the size at which a model sees frames, from the objects of its dataset. */
 final class InputSize {
@@ -17,18 +17,13 @@ final class InputSize {
     private InputSize() {}
 
     /** The network at its own size, or at a larger one if the objects are small. */
-    static NetworkConfig of(NetworkConfig network, Examples examples) {
-        int count = Math.min(SAMPLES, examples.size());
-        double[] shares = IntStream.range(0, count)
-                .mapToObj(i -> examples.spread(i, count))
+    static NetworkConfig of(NetworkConfig network, List<Example> examples) {
+        double[] shares = Example.spread(examples, SAMPLES).stream()
                 .flatMap(example -> example.objects().stream())
                 .map(object -> object.masks().get(0))
                 .mapToDouble(mask -> (double) mask.area() / mask.width() / mask.height())
                 .sorted()
                 .toArray();
-        if (shares.length == 0) {
-            return network;
-        }
         double side = Math.sqrt(shares[shares.length / 4] * network.width() * network.height());
         double zoom = Math.max(1, Math.min(LARGEST_ZOOM, LEAST_SIDE / side));
         return network.sized(patches(zoom * network.height()), patches(zoom * network.width()));

@@ -1,5 +1,7 @@
 package io.flowcut.activities.training.input;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
@@ -18,34 +20,30 @@ import java.util.Optional;
  * Opens the videos of a dataset. Each is read through when it is first asked for, to make sure that it is the one that was
  * labelled; the store remembers that.
  */
-public final class LabelledVideos {
-    private final Storage storage;
-    private final VideoProber prober;
+public record LabelledVideos(Storage storage) {
 
-    public LabelledVideos(Storage storage) {
-        this.storage = storage;
-        prober = new VideoProber(storage);
+    /** The video with the settings that it was labelled with. */
+    public VideoSource source(DatasetVideo video) {
+        VideoSource plain = new VideoSource(video.name(), video.uri(), Optional.empty());
+        return new VideoProber(storage).asLabelled(plain, video.digest());
     }
 
     /** @throws FlowCutException of type BadInput when it is gone, or another than was labelled */
     public VideoInfo info(DatasetVideo video) {
-        VideoInfo info = prober.probe(
-                prober.asLabelled(new VideoSource(video.name(), video.uri(), Optional.empty()), video.digest()));
+        VideoInfo info = new VideoProber(storage).probe(source(video));
         return EarlierReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
                 .orElseThrow(() -> changed(video));
     }
 
     private static FlowCutException changed(DatasetVideo video) {
-        return FlowCutException.badInput(
-                video.uri(), "the video is not the one that was labelled: its content changed since");
+        return badInput(video.uri(), "the video is not the one that was labelled: its content changed since");
     }
 
     /** The frames of a video, or the single image of an annotated dataset; to be closed. */
     public FrameSource frames(DatasetVideo video) {
         Location place = Location.of(video.uri());
-        if (video.frames() > 1
-                || !FrameFiles.isImage(place.name())
-                || !storage.files().isFile(place)) {
+        boolean still = video.frames() <= 1 && FrameFiles.isImage(place.name());
+        if (!still || !storage.files().isFile(place)) {
             return VideoIndex.open(info(video), storage);
         }
         StillImage image = new StillImage(storage, place);

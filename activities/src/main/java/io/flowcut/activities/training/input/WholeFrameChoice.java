@@ -4,23 +4,25 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.primitives.Doubles;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
-import io.flowcut.activities.training.input.Examples.Example;
 import io.flowcut.activities.video.WorkingFrames;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Chooses the few whole frames of a dataset that the model of a scene learns from. */
-record WholeFrameChoice(Collection<DatasetVideo> videos, Examples examples, DatasetFrames frames) {
+record WholeFrameChoice(Collection<DatasetVideo> videos, List<Example> examples, DatasetFrames frames) {
     /** So many examples are looked at, of a dataset that has more. */
     private static final int CANDIDATES = 2048;
 
@@ -32,26 +34,23 @@ record WholeFrameChoice(Collection<DatasetVideo> videos, Examples examples, Data
      * its negatives.
      */
     List<WholeFrame> labelled(int most) {
-        int count = Math.min(CANDIDATES, examples.size());
-        List<Example> open = new ArrayList<>(IntStream.range(0, count)
-                .mapToObj(i -> examples.spread(i, count))
-                .toList());
-        Map<List<Object>, Example> byPlace = new HashMap<>();
-        open.forEach(example -> byPlace.put(place(example), example));
+        List<Example> open = new ArrayList<>(Example.spread(examples, CANDIDATES));
+        Set<List<Object>> taken = open.stream().map(WholeFrameChoice::place).collect(Collectors.toSet());
         List<Example> negatives = videos.stream()
                 .flatMap(video -> video.negatives().stream().map(mask -> empty(video, mask.frame())))
-                .filter(example -> !byPlace.containsKey(place(example)))
+                .filter(example -> !taken.contains(place(example)))
                 .distinct()
                 .collect(Collectors.toCollection(ArrayList::new));
         List<Example> chosen = new ArrayList<>();
+        Multiset<String> classes = HashMultiset.create();
         while (chosen.size() < most && !(open.isEmpty() && negatives.isEmpty())) {
             List<Example> from = open.isEmpty() || (chosen.size() % 4 == 1 && !negatives.isEmpty()) ? negatives : open;
-            Multiset<String> classes = HashMultiset.create();
-            chosen.forEach(example -> example.objects().forEach(object -> classes.add(object.className())));
             double[] worths = from.stream()
                     .mapToDouble(example -> worth(example, chosen, classes))
                     .toArray();
-            chosen.add(from.remove(Doubles.indexOf(worths, Doubles.max(worths))));
+            Example best = from.remove(Doubles.indexOf(worths, Doubles.max(worths)));
+            chosen.add(best);
+            best.objects().forEach(object -> classes.add(object.className()));
         }
         return chosen.stream().map(this::whole).toList();
     }
@@ -60,30 +59,27 @@ record WholeFrameChoice(Collection<DatasetVideo> videos, Examples examples, Data
         double rarity = example.objects().stream()
                 .mapToDouble(object -> object.score() / (1 + classes.count(object.className())))
                 .sum();
+        int frame = example.frames().get(0);
         double distance = chosen.stream()
                 .filter(other -> other.video().name().equals(example.video().name()))
-                .mapToDouble(other ->
-                        Math.abs(other.frames().get(0) - example.frames().get(0)))
+                .mapToDouble(other -> Math.abs(other.frames().get(0) - frame))
                 .min()
                 .orElse(example.video().frames());
-        return (example.objects().isEmpty() ? 1 : rarity)
-                * (example.complete() ? COMPLETE : 1)
-                * Math.log(2 + distance);
+        double content = example.objects().isEmpty() ? 1 : rarity;
+        return content * (example.complete() ? COMPLETE : 1) * Math.log(2 + distance);
     }
 
     /** Frames that are spread evenly over the videos, as if nobody had labelled them. */
     List<WholeFrame> unlabelled(int most) {
         List<DatasetVideo> moving =
                 videos.stream().filter(video -> video.frames() > 1).toList();
-        return IntStream.range(0, moving.isEmpty() ? 0 : most)
-                .mapToObj(i -> {
-                    double at = (i + 0.5) * moving.size() / most;
-                    DatasetVideo video = moving.get((int) at);
-                    return empty(video, (int) (at % 1 * video.frames()));
-                })
-                .distinct()
-                .map(this::whole)
-                .toList();
+        Set<Example> spread = new LinkedHashSet<>();
+        for (int i = 0; i < most && !moving.isEmpty(); i++) {
+            double at = (i + 0.5) * moving.size() / most;
+            DatasetVideo video = moving.get((int) at);
+            spread.add(empty(video, (int) (at % 1 * video.frames())));
+        }
+        return spread.stream().map(this::whole).toList();
     }
 
     private static Example empty(DatasetVideo video, int frame) {
@@ -98,20 +94,17 @@ record WholeFrameChoice(Collection<DatasetVideo> videos, Examples examples, Data
         DatasetVideo video = example.video();
         int frame = example.frames().get(0);
         FrameSize size = WorkingFrames.size(video.width(), video.height());
+        List<FrameObject> objects = new ArrayList<>();
+        for (Segment.SegmentObject object : example.objects()) {
+            objects.add(new FrameObject(object.masks().get(0), object.score()).with(null, object.className(), null));
+        }
+        List<Rle> negatives = video.negatives().stream()
+                .filter(mask -> mask.frame() == frame)
+                .map(TrackMask::mask)
+                .toList();
+        Optional<Rle> ignored = Optional.ofNullable(video.ignored());
+        Supplier<RgbImage> image = () -> frames.decode(video, frame);
         return new WholeFrame(
-                video.name(),
-                size.width(),
-                size.height(),
-                example.objects().stream()
-                        .map(object -> new FrameObject(object.masks().get(0), object.score())
-                                .with(null, object.className(), null))
-                        .toList(),
-                example.complete(),
-                video.negatives().stream()
-                        .filter(mask -> mask.frame() == frame)
-                        .map(TrackMask::mask)
-                        .toList(),
-                Optional.ofNullable(video.ignored()),
-                () -> frames.decode(video, frame));
+                video.name(), size.width(), size.height(), objects, example.complete(), negatives, ignored, image);
     }
 }

@@ -2,11 +2,13 @@ package io.flowcut.activities.training.rounds;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.track.SegmentBuilder;
@@ -14,6 +16,7 @@ import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
+import io.flowcut.activities.training.input.Example;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -24,12 +27,11 @@ import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
+import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,7 +50,7 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
      * @param confident predicted tracks that reached the confidence
      * @param unsure those that did not
      */
-    record Selection(ArtifactRef segments, int segmentCount, int confident, int unsure) {}
+    record Selection(DatasetVideo video, ArtifactRef segments, int segmentCount, int confident, int unsure) {}
 
     /** The classes that selected tracks may have: those of true labels, and those that the model gives. */
     List<String> classes(AssembledDataset dataset) {
@@ -58,23 +60,19 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
     }
 
     /** Selects from every training video, in the order of the dataset. */
-    Map<DatasetVideo, Selection> select(AssembledDataset dataset, StepProgress progress) {
+    List<Selection> select(AssembledDataset dataset, StepProgress progress) {
         Map<String, List<LabelledFrames>> ranges = ranges(dataset);
         DatasetSide train = dataset.train();
         Map<String, List<Integer>> byVideo = IntStream.range(0, train.size())
                 .boxed()
                 .collect(Collectors.groupingBy(index -> train.origin(index).videoId()));
-        Map<DatasetVideo, Selection> selections = new LinkedHashMap<>();
+        List<Selection> selections = new ArrayList<>();
         for (DatasetVideo video : dataset.videos().values()) {
             List<Integer> segments = byVideo.getOrDefault(video.name(), List.of());
             List<LabelledFrames> labelled =
                     Objects.requireNonNullElseGet(ranges.get(video.digest()), () -> span(train, segments));
             if (video.split().equals("train") && !labelled.isEmpty()) {
-                selections.put(
-                        video,
-                        video.annotated()
-                                ? unchanged(train, segments)
-                                : select(train, video, segments, labelled, progress));
+                selections.add(select(video, ComputedList.of(segments, train::get), labelled, progress));
                 progress.finished(0);
             }
         }
@@ -103,13 +101,14 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
     }
 
     private Selection select(
-            DatasetSide train,
-            DatasetVideo video,
-            List<Integer> segments,
-            List<LabelledFrames> ranges,
-            StepProgress progress) {
-        VideoResult predicted = predictor.process(probe(video, ranges, progress), progress);
+            DatasetVideo video, List<Example> present, List<LabelledFrames> ranges, StepProgress progress) {
         ArtifactStore store = storage.artifacts();
+        if (video.annotated()) {
+            // An annotated dataset has all its objects, so a model can only add mistakes.
+            List<Segment> same = ComputedList.of(present, one -> new Segment(one.frames(), one.objects()));
+            return new Selection(video, JsonLines.store(store, same), same.size(), 0, 0);
+        }
+        VideoResult predicted = predictor.process(probe(video, ranges, progress), progress);
         View view = View.of(predicted.info(), store);
         try (MaskSpill spill = MaskSpill.beside(store, progress);
                 JsonLines writer = new JsonLines(store)) {
@@ -119,13 +118,13 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             IntPredicate wanted =
                     frame -> ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end());
             Runnable alive = () -> progress.finished(0);
-            VideoLabels labels = new VideoLabels(train, video, segments, confident, wanted, writer::write, alive);
+            VideoLabels labels = new VideoLabels(video, present, confident, wanted, writer::write, alive);
             VideoTracks tracks =
                     new VideoTracks(video.name(), video.frames(), video.width(), video.height(), confident);
             SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, labels::offer);
             labels.finish(IntStream.range(0, view.frames()).map(view::place));
-            int count = writer.count();
-            return new Selection(writer.commit(), count, confident.size(), predicted.trackCount() - confident.size());
+            int unsure = predicted.trackCount() - confident.size();
+            return new Selection(video, writer.commit(), writer.count(), confident.size(), unsure);
         }
     }
 
@@ -134,25 +133,17 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
         int first = ranges.stream().mapToInt(LabelledFrames::first).min().orElseThrow();
         int end = ranges.stream().mapToInt(LabelledFrames::end).max().orElseThrow();
         double step = ranges.stream().mapToDouble(LabelledFrames::step).min().orElseThrow();
-        VideoSource source = new VideoProber(storage)
-                .asLabelled(new VideoSource(video.name(), video.uri(), Optional.empty()), video.digest());
+        LabelledVideos videos = new LabelledVideos(storage);
+        VideoSource source = videos.source(video);
         if (first > 0 || end < video.frames()) {
             source = source.with(source.settings().between(first, end));
         }
         if (step > 1) {
-            source = source.with(
-                    source.settings().at(new VideoProber(storage).length(source).rate() / step));
+            double rate = new VideoProber(storage).length(source).rate();
+            source = source.with(source.settings().at(rate / step));
         }
         VideoInfo info = predictor.probe(source, progress);
         // Otherwise it has changed, which is refused, or was labelled when it was read in another way.
-        return info.digest().equals(video.digest()) ? info : new LabelledVideos(storage).info(video);
-    }
-
-    /** An annotated dataset has all its objects, so a model can only add mistakes. */
-    private Selection unchanged(DatasetSide train, List<Integer> segments) {
-        try (JsonLines writer = new JsonLines(storage.artifacts())) {
-            segments.forEach(index -> writer.write(train.segment(index).segment()));
-            return new Selection(writer.commit(), segments.size(), 0, 0);
-        }
+        return info.digest().equals(video.digest()) ? info : videos.info(video);
     }
 }

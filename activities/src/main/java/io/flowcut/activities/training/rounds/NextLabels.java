@@ -1,6 +1,6 @@
 package io.flowcut.activities.training.rounds;
 
-import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
@@ -11,6 +11,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
+import io.flowcut.activities.training.rounds.LabelSelector.Selection;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * Writes the dataset of the next round of self-training, with what {@link LabelSelector} selects as its labels. Validation and videos stay
@@ -38,26 +38,18 @@ public record NextLabels(Storage storage) {
      * @param alive called often; what it throws ends the work
      */
     public RoundDataset write(AssembledDataset dataset, LabelSelector selector, OutputFolder output, Runnable alive) {
-        Map<DatasetVideo, LabelSelector.Selection> selections = selector.select(dataset, frames -> alive.run());
-        long segments = 0;
-        int videos = 0;
-        int confident = 0;
-        int unsure = 0;
-        for (LabelSelector.Selection selection : selections.values()) {
-            segments += selection.segmentCount();
-            videos += selection.segmentCount() > 0 ? 1 : 0;
-            confident += selection.confident();
-            unsure += selection.unsure();
-        }
-        String digest = segments == 0 ? "" : write(dataset, selector.classes(dataset), selections, output);
-        return new RoundDataset(digest, videos, segments, confident, unsure);
+        List<Selection> selections = selector.select(dataset, frames -> alive.run());
+        long segments = selections.stream().mapToLong(Selection::segmentCount).sum();
+        return new RoundDataset(
+                segments == 0 ? "" : write(dataset, selector.classes(dataset), selections, output),
+                (int) selections.stream().filter(one -> one.segmentCount() > 0).count(),
+                segments,
+                selections.stream().mapToInt(Selection::confident).sum(),
+                selections.stream().mapToInt(Selection::unsure).sum());
     }
 
     private String write(
-            AssembledDataset dataset,
-            List<String> classes,
-            Map<DatasetVideo, LabelSelector.Selection> selections,
-            OutputFolder output) {
+            AssembledDataset dataset, List<String> classes, List<Selection> selections, OutputFolder output) {
         MessageDigest digest = Sha256.begin();
         try (FileSystem.Draft train = output.stage(TRAIN);
                 FileSystem.Draft val = output.stage("val.json");
@@ -74,37 +66,29 @@ public record NextLabels(Storage storage) {
         }
     }
 
-    private void writeSegments(
-            OutputStream out, List<String> classes, Map<DatasetVideo, LabelSelector.Selection> selections)
-            throws IOException {
-        ArtifactStore store = storage.artifacts();
-        try (YouTubeVisWriter writer =
-                new YouTubeVisWriter(out, "FlowCut labels of a further round", PipelineConfig.MODEL, null, classes)) {
-            for (Map.Entry<DatasetVideo, LabelSelector.Selection> entry : selections.entrySet()) {
-                DatasetVideo video = entry.getKey();
-                try (JsonLines.Reader<Segment> segments =
-                        JsonLines.open(store, entry.getValue().segments(), Segment.class)) {
+    private void writeSegments(OutputStream out, List<String> classes, List<Selection> selections) throws IOException {
+        String description = "FlowCut labels of a further round";
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(out, description, PipelineConfig.MODEL, null, classes)) {
+            for (Selection selection : selections) {
+                DatasetVideo video = selection.video();
+                try (var segments = JsonLines.open(storage.artifacts(), selection.segments(), Segment.class)) {
                     while (segments.hasNext()) {
                         List<Integer> frames = segments.next().frames();
-                        writer.segment(video.width(), video.height(), files(video, frames), video.name(), frames);
+                        List<String> files = ComputedList.of(
+                                frames, t -> String.format(Locale.ROOT, "%s/%05d.jpg", video.name(), t));
+                        writer.segment(video.width(), video.height(), files, video.name(), frames);
                     }
                 }
             }
             long number = 0;
-            for (LabelSelector.Selection selection : selections.values()) {
-                try (JsonLines.Reader<Segment> segments = JsonLines.open(store, selection.segments(), Segment.class)) {
+            for (Selection selection : selections) {
+                try (var segments = JsonLines.open(storage.artifacts(), selection.segments(), Segment.class)) {
                     while (segments.hasNext()) {
                         writer.objects(++number, segments.next());
                     }
                 }
             }
         }
-    }
-
-    private static List<String> files(DatasetVideo video, List<Integer> frames) {
-        return frames.stream()
-                .map(frame -> String.format(Locale.ROOT, "%s/%05d.jpg", video.name(), frame))
-                .toList();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.flowcut.activities.training.rounds;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
@@ -19,8 +21,7 @@ import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetFrames;
-import io.flowcut.activities.training.input.DatasetSide;
-import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
+import io.flowcut.activities.training.input.Example;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Validation;
@@ -53,35 +54,33 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
      */
     public Validation process(InstanceModel model, double minScore, ValidationSamples samples, Runnable alive) {
         if (!dataset.hasVal()) {
-            throw FlowCutException.badInput(
-                    dataset, "no video is kept for validation; assemble it with assembly.valShare above 0");
+            throw badInput(dataset, "no video is kept for validation; assemble it with assembly.valShare above 0");
         }
-        DatasetSide side = dataset.val();
-        int count = Math.min(most, side.size());
+        List<Example> segments = Example.spread(dataset.val(), most);
+        int count = segments.size();
         YtvisEvaluator.Clips clips = new YtvisEvaluator.Clips();
         try (DatasetFrames frames =
                 new DatasetFrames(storage, model.objectness(), model.width(), model.height(), KEPT_BYTES)) {
             for (int i = 0; i < count; i++) {
-                LabelledSegment segment = side.segment((int) ((long) i * side.size() / count));
+                Example segment = segments.get(i);
                 DatasetVideo video = segment.video();
+                List<Track> tracks = tracks(model, frames.clip(segment), video.width(), video.height(), minScore);
                 Rle ignored = video.ignored();
-                // Where nobody looked, a prediction is neither right nor wrong.
-                List<Track> tracks =
-                        tracks(model, frames.read(segment), video.width(), video.height(), minScore).stream()
-                                .filter(track -> ignored == null
-                                        || !track.masks().stream()
-                                                .allMatch(mask -> mask.mask().liesMostlyIn(ignored)))
-                                .toList();
+                if (ignored != null) {
+                    // Where nobody looked, a prediction is neither right nor wrong.
+                    tracks.removeIf(track ->
+                            track.masks().stream().allMatch(mask -> mask.mask().liesMostlyIn(ignored)));
+                }
                 samples.offer(i, count, segment, tracks);
-                List<Track> truth = segment.segment().objects().stream()
+                List<Track> truth = segment.objects().stream()
                         .map(object -> object.asTrack(1))
                         .toList();
-                clips.add(segment.segment().frames().size(), truth, tracks);
+                clips.add(segment.frames().size(), truth, tracks);
                 alive.run();
             }
         }
         ApMetrics metrics = clips.metrics();
-        return new Validation(0, 0, figure(metrics, "AP50"), figure(metrics, "AP"), count, Optional.empty());
+        return new Validation(0, 0, metric(metrics, "AP50"), metric(metrics, "AP"), count, Optional.empty());
     }
 
     /** The tracks of one clip, from its frame 0: by the identities that the model gives, or else by overlap. */
@@ -103,15 +102,14 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
             overlapping.add(new FrameObjects(t, width, height, unknown), STILL);
         }
         List<Track> tracks = new ArrayList<>(overlapping.finish());
-        identified
-                .values()
-                .forEach(masks ->
-                        tracks.add(new Track(tracks.size() + 1, masks.get(0).score(), masks)));
+        for (List<TrackMask> masks : identified.values()) {
+            tracks.add(new Track(tracks.size() + 1, masks.get(0).score(), masks));
+        }
         return tracks;
     }
 
-    /** Without a true object a figure is -1, and with no result its mean may not be defined. */
-    private static double figure(ApMetrics metrics, String name) {
+    /** Without a true object a metric is -1, and with no result its mean may not be defined. */
+    private static double metric(ApMetrics metrics, String name) {
         double value = metrics.summary().getOrDefault(name, 0.0);
         return Double.isFinite(value) ? Math.max(0, value) : 0;
     }

@@ -1,12 +1,11 @@
 package io.flowcut.activities.training.rounds;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.MaskOverlay;
-import io.flowcut.activities.training.input.DatasetSide.LabelledSegment;
+import io.flowcut.activities.training.input.Example;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.video.FrameSource;
 import java.util.Comparator;
@@ -38,24 +37,22 @@ public final class ValidationSamples {
      * @param number of the segment, from 0; called in this order
      * @param predicted objects in it as tracks through its frames, from 0
      */
-    void offer(int number, int segments, LabelledSegment segment, List<Track> predicted) {
+    void offer(int number, int segments, Example segment, List<Track> predicted) {
         int most = Math.min(MOST, segments);
         if (shown == most || number < (long) shown * segments / most) {
             return;
         }
         shown++;
-        int frame = segment.segment().frames().get(0);
-        RgbImage image;
+        int frame = segment.frames().get(0);
         try (FrameSource source = videos.frames(segment.video())) {
-            image = source.read(frame);
+            RgbImage image = source.read(frame);
+            MaskOverlay labels = new MaskOverlay(image.buffered());
+            for (int i = 0; i < segment.objects().size(); i++) {
+                labels.add(i + 1, segment.objects().get(i).masks().get(0));
+            }
+            sheet.add(labels.paint(), segment.video().name() + ", frame " + (frame + 1) + ": labels");
+            addPredictions(new MaskOverlay(image.buffered()), predicted);
         }
-        MaskOverlay labels = new MaskOverlay(image.buffered());
-        int object = 0;
-        for (Segment.SegmentObject labelled : segment.segment().objects()) {
-            labels.add(++object, labelled.masks().get(0));
-        }
-        sheet.add(labels.paint(), segment.video().name() + ", frame " + (frame + 1) + ": labels");
-        addPredictions(new MaskOverlay(image.buffered()), predicted);
     }
 
     private void addPredictions(MaskOverlay overlay, List<Track> predicted) {
@@ -65,11 +62,11 @@ public final class ValidationSamples {
                 .sorted(Comparator.comparingDouble(Track::score))
                 .toList();
         for (int i = 0; i < sure.size(); i++) {
-            int colour = sure.size() - i;
-            sure.get(i).masks().stream()
-                    .filter(mask -> mask.frame() == 0)
-                    .map(TrackMask::mask)
-                    .forEach(mask -> overlay.add(colour, mask));
+            for (TrackMask mask : sure.get(i).masks()) {
+                if (mask.frame() == 0) {
+                    overlay.add(sure.size() - i, mask.mask());
+                }
+            }
         }
         double best = predicted.stream().mapToDouble(Track::score).max().orElse(0);
         String score = String.format(Locale.ROOT, "%.2f", best);

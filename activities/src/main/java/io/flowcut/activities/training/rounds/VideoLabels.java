@@ -2,7 +2,8 @@ package io.flowcut.activities.training.rounds;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
-import io.flowcut.activities.objects.FrameRanges;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
@@ -10,13 +11,13 @@ import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
+import io.flowcut.activities.training.input.Example;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -28,10 +29,8 @@ import java.util.stream.Stream;
  * frames, and a frame that is in no such pair is a segment of its own. First the predicted pairs are offered, and then it is finished.
  */
 final class VideoLabels {
-    /** Masks of this IoU in two segments show one object. They differ where a video was labelled more than once. */
-    private static final double SAME = 0.5;
 
-    private final DatasetSide train;
+    private final List<Example> present;
     private final DatasetVideo video;
     private final MasksByFrame<Track> predicted;
     private final IntPredicate wanted;
@@ -39,7 +38,7 @@ final class VideoLabels {
     private final Runnable alive;
 
     /** The present segments with something that a person gave, by their numbers: those of each frame, and the pairs that still wait. */
-    private final Map<Integer, List<Integer>> givenIn = new TreeMap<>();
+    private final ListMultimap<Integer, Integer> givenIn = ArrayListMultimap.create();
 
     private final Map<List<Integer>, Integer> givenPairs = new LinkedHashMap<>();
     private final BitSet paired = new BitSet();
@@ -60,44 +59,40 @@ final class VideoLabels {
     }
 
     /**
-     * @param segments the numbers of the video's present segments
+     * @param present the segments that the video has now
      * @param wanted the frames that may get predictions
      */
     VideoLabels(
-            DatasetSide train,
             DatasetVideo video,
-            List<Integer> segments,
+            List<Example> present,
             List<Track> predicted,
             IntPredicate wanted,
             Consumer<Segment> sink,
             Runnable alive) {
-        this.train = train;
+        this.present = present;
         this.video = video;
         this.predicted = new MasksByFrame<>(predicted, Track::masks);
         this.wanted = wanted;
         this.sink = sink;
         this.alive = alive;
-        for (int index : segments) {
+        for (int index = 0; index < present.size(); index++) {
             alive.run();
-            Segment segment = train.segment(index).segment();
+            Example segment = present.get(index);
             List<Integer> distinct = segment.frames().stream().distinct().toList();
-            distinct.stream()
-                    .filter(frame -> !given(segment, List.of(frame)).isEmpty())
-                    .forEach(frame -> givenIn.computeIfAbsent(frame, none -> new ArrayList<>())
-                            .add(index));
+            for (int frame : distinct) {
+                if (!given(segment, List.of(frame)).isEmpty()) {
+                    givenIn.put(frame, index);
+                }
+            }
             if (distinct.size() > 1 && !given(segment, distinct).isEmpty()) {
                 givenPairs.putIfAbsent(segment.frames(), index);
             }
         }
     }
 
-    private boolean isComplete(int frame) {
-        return video.complete() != null && FrameRanges.contain(video.complete(), frame);
-    }
-
     /** The objects of a segment that a person vouches for in these of its frames. */
-    private List<SegmentObject> given(Segment segment, List<Integer> in) {
-        boolean complete = in.stream().allMatch(this::isComplete);
+    private List<SegmentObject> given(Example segment, List<Integer> in) {
+        boolean complete = video.isComplete(in);
         return segment.objects().stream()
                 .filter(object -> complete || object.isTrue())
                 .toList();
@@ -106,17 +101,18 @@ final class VideoLabels {
     private Frame frame(int frame) {
         alive.run();
         List<SegmentObject> given = new ArrayList<>();
-        for (int index : givenIn.getOrDefault(frame, List.of())) {
-            Segment segment = train.segment(index).segment();
+        for (int index : givenIn.get(frame)) {
+            Example segment = present.get(index);
             List<Rle> known = masks(given).toList();
             for (SegmentObject object : given(segment, List.of(frame))) {
                 Rle mask = object.masks().get(segment.frames().indexOf(frame));
-                if (known.stream().noneMatch(other -> other.iou(mask) > SAME)) {
+                if (known.stream().noneMatch(other -> other.iou(mask) > DatasetSide.SAME)) {
                     given.add(new SegmentObject(object.score(), List.of(mask, mask), object.category()));
                 }
             }
         }
-        return new Frame(given, isComplete(frame) || !wanted.test(frame) ? Map.of() : added(frame, given));
+        return new Frame(
+                given, video.isComplete(List.of(frame)) || !wanted.test(frame) ? Map.of() : added(frame, given));
     }
 
     private static Stream<Rle> masks(List<SegmentObject> objects) {
@@ -132,20 +128,13 @@ final class VideoLabels {
             Rle found = seen.pixels();
             Rle own = taken.stream().reduce(found, Rle::without);
             if (2 * own.area() > found.area() && masks(given).noneMatch(mask -> mask.liesMostlyIn(found))) {
+                Track track = seen.track();
+                // The score 1 would make it a person's label in the round after.
                 added.put(
-                        found,
-                        new SegmentObject(
-                                pseudoScore(seen.track()),
-                                List.of(own, own),
-                                seen.track().className()));
+                        found, new SegmentObject(Math.min(track.score(), 0.999), List.of(own, own), track.className()));
             }
         }
         return added;
-    }
-
-    /** The score 1 would make it a person's label in the round after. */
-    private static double pseudoScore(Track track) {
-        return Math.min(track.score(), 0.999);
     }
 
     /** Takes a pair of frames with the predicted tracks that match in it. */
@@ -155,9 +144,8 @@ final class VideoLabels {
 
     private void write(List<Integer> pair, List<SegmentObject> matched) {
         List<Frame> both = pair.stream().map(frames::get).toList();
-        Integer present = givenPairs.remove(pair);
-        List<SegmentObject> objects = new ArrayList<>(
-                present == null ? List.of() : given(train.segment(present).segment(), pair));
+        Integer index = givenPairs.remove(pair);
+        List<SegmentObject> objects = new ArrayList<>(index == null ? List.of() : given(present.get(index), pair));
         for (SegmentObject object : matched) {
             List<SegmentObject> sides = IntStream.range(0, both.size())
                     .mapToObj(side -> both.get(side).added().get(object.masks().get(side)))
@@ -180,15 +168,15 @@ final class VideoLabels {
      */
     void finish(IntStream distinct) {
         List.copyOf(givenPairs.keySet()).forEach(pair -> write(pair, List.of()));
-        IntStream.concat(distinct, givenIn.keySet().stream().mapToInt(Integer::intValue))
-                .filter(frame -> !paired.get(frame))
-                .sorted()
-                .distinct()
-                .forEach(frame -> {
-                    List<SegmentObject> objects = frames.get(frame).all();
-                    if (!objects.isEmpty()) {
-                        sink.accept(new Segment(List.of(frame, frame), objects));
-                    }
-                });
+        BitSet single = new BitSet();
+        distinct.forEach(single::set);
+        givenIn.keySet().forEach(single::set);
+        single.andNot(paired);
+        single.stream().forEach(frame -> {
+            List<SegmentObject> objects = frames.get(frame).all();
+            if (!objects.isEmpty()) {
+                sink.accept(new Segment(List.of(frame, frame), objects));
+            }
+        });
     }
 }

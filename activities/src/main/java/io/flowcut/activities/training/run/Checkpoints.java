@@ -11,6 +11,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingData;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -102,9 +103,8 @@ final class Checkpoints {
      */
     void requireLast() {
         if (!store.find(key).map(ArtifactRef::sha256).equals(last.map(ArtifactRef::sha256))) {
-            throw new StepStoppedException(
-                    StepStoppedException.Reason.INTERRUPTED,
-                    "another process trains this model: it goes on from there");
+            String cause = "another process trains this model: it goes on from there";
+            throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, cause);
         }
     }
 
@@ -117,14 +117,11 @@ final class Checkpoints {
             return;
         }
         Set<String> needed = new HashSet<>();
-        present.files().forEach(file -> needed.add(file.artifact().sha256()));
-        present.curve().forEach(part -> needed.add(part.sha256()));
+        List<StoredFile> files = new ArrayList<>(present.files());
         // What a session saves and what it exports may be the same bytes.
-        present.state()
-                .best()
-                .ifPresent(best -> new StoredFolder(store)
-                        .files(best.files())
-                        .forEach(file -> needed.add(file.artifact().sha256())));
+        present.state().best().ifPresent(best -> files.addAll(new StoredFolder(store).files(best.files())));
+        files.forEach(file -> needed.add(file.artifact().sha256()));
+        present.curve().forEach(part -> needed.add(part.sha256()));
         Stream.concat(gone.files().stream().map(StoredFile::artifact), gone.curve().stream())
                 .filter(part -> needed.add(part.sha256()))
                 .forEach(store::delete);

@@ -24,7 +24,7 @@ public final class Curve {
     /** Name of the loss, all terms weighted; each term has its own below it. */
     public static final String LOSS = "train/loss";
 
-    /** Name of the figure that models are compared by. */
+    /** Name of the metric that models are compared by. */
     public static final String AP50 = "val/AP50";
 
     /** Name of the average precision over all thresholds. */

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.training.run.Checkpoints.Checkpoint;
+import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
 import io.flowcut.workflows.ArtifactRef;
@@ -19,7 +20,6 @@ import io.flowcut.workflows.training.TrainingActivities.LegRequest;
 import io.flowcut.workflows.training.TrainingActivities.LegResult;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingData;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,13 +57,11 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     /** The state of a round: that of its last checkpoint, where there is one, or its start. */
     public RoundState prepare(RoundRequest request) {
         try {
-            return checkpoints(request.data(), request.config(), request.start())
-                    .latest()
-                    .orElse(request.start());
+            Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.start());
+            return checkpoints.latest().orElse(request.start());
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.MISSING_MODEL);
-            // Only the workers that train need the weights. The first leg finds the checkpoint, or says what is
-            // missing.
+            // Only workers that train need the weights. The first leg finds the checkpoint, or names what is missing.
             return request.start();
         }
     }
@@ -84,13 +82,14 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 .filter(latest -> latest.step() > request.from().step())
                 .orElse(request.from());
         long start = System.nanoTime();
-        try (WorkFolder folder = new WorkFolder();
-                ClipSource clips = backend.clips(request.data().uri(), request.config());
+        try (ClipSource clips = backend.clips(request.data().uri(), request.config());
                 TrainingSession session = backend.session(request.config(), clips)) {
-            Leg leg = new Leg(request, checkpoints, session, folder, from);
+            Leg leg = new Leg(request, checkpoints, session, from);
             Optional<String> trouble = leg.train(progress, System.nanoTime() - start);
             boolean arrived = trouble.isEmpty() && leg.state.step() == request.until();
-            return new LegResult(leg.state, arrived ? Optional.of(leg.exportModel()) : Optional.empty(), trouble);
+            Optional<ArtifactRef> model =
+                    arrived ? Optional.of(new StoredFolder(store).put(session::exportModel)) : Optional.empty();
+            return new LegResult(leg.state, model, trouble);
         }
     }
 
@@ -103,7 +102,6 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         private final TrainingLoopConfig loop;
         private final Checkpoints checkpoints;
         private final TrainingSession session;
-        private final WorkFolder folder;
         private final List<Curve.Point> points = new ArrayList<>();
         private List<ArtifactRef> curve = List.of();
         private long validated;
@@ -112,17 +110,16 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         /** The state that is kept. */
         private RoundState state;
 
-        Leg(LegRequest request, Checkpoints checkpoints, TrainingSession session, WorkFolder folder, RoundState from) {
+        Leg(LegRequest request, Checkpoints checkpoints, TrainingSession session, RoundState from) {
             until = request.until();
             loop = request.config().loop();
             this.checkpoints = checkpoints;
             this.session = session;
-            this.folder = folder;
             state = from;
             report = from.report();
             from.checkpoint().ifPresent(this::restore);
             session.learningRateScale(from.rateScale());
-            // Figures that came between two legs.
+            // Metrics that came between two legs.
             from.last().filter(last -> last.step() > validated).ifPresent(last -> {
                 validated = last.step();
                 points.add(Curve.Point.of(last));
@@ -133,10 +130,10 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             Checkpoint before = Checkpoints.read(store, ref);
             curve = before.curve();
             validated = before.validated();
-            Path saved = folder.path().resolve("restored");
-            new StoredFolder(store).fetch(before.files(), saved);
-            session.restore(saved);
-            WorkFolder.remove(saved);
+            try (WorkFolder saved = new WorkFolder()) {
+                new StoredFolder(store).fetch(before.files(), saved.path());
+                session.restore(saved.path());
+            }
         }
 
         /** Returns what was not finite, where something was. */
@@ -156,20 +153,19 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 try {
                     progress.accept(new LegHeartbeat(session.step(), state.checkpoint(), report));
                 } catch (StepStoppedException e) {
-                    if (e.reason() == StepStoppedException.Reason.INTERRUPTED) {
+                    if (e.reason() != StepStoppedException.Reason.INTERRUPTED) {
+                        keep();
+                    }
+                    if (e.reason() != StepStoppedException.Reason.CANCELLED) {
                         throw e;
                     }
-                    keep();
-                    if (e.reason() == StepStoppedException.Reason.CANCELLED) {
-                        return Optional.empty();
-                    }
-                    throw e;
+                    break;
                 }
                 long nanos = System.nanoTime() - start;
                 boolean seen = first && nanos >= length.first().toNanos();
                 if (seen || (due && length.reached(openingNanos, nanos))) {
                     keep();
-                    return Optional.empty();
+                    break;
                 }
             }
             return Optional.empty();
@@ -197,19 +193,11 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 return;
             }
             checkpoints.requireLast();
-            Path saved = folder.path().resolve("saved");
-            session.save(saved);
+            List<StoredFile> files = new StoredFolder(store).putFiles(session::save);
             curve = Curve.append(store, curve, points);
             points.clear();
             RoundState now = state.advanced(session.step(), Optional.empty(), report);
-            state = checkpoints.commit(new Checkpoint(now, new StoredFolder(store).putFiles(saved), curve, validated));
-            WorkFolder.remove(saved);
-        }
-
-        ArtifactRef exportModel() {
-            Path model = folder.path().resolve("model");
-            session.exportModel(model);
-            return new StoredFolder(store).put(model);
+            state = checkpoints.commit(new Checkpoint(now, files, curve, validated));
         }
     }
 }

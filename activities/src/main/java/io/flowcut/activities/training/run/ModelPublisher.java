@@ -1,10 +1,10 @@
 package io.flowcut.activities.training.run;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
@@ -47,52 +47,33 @@ public record ModelPublisher(ArtifactStore store) {
             List<Curve.Point> points = Curve.of(store, Optional.of(round.curve()), round.last());
             String name = "round-" + round.round();
             output.write("curves/" + name + ".csv", csv(points).getBytes(StandardCharsets.UTF_8));
-            output.write(
-                    "curves/" + name + ".svg",
-                    new CurvePlot(points, "Round " + round.round()).svg().getBytes(StandardCharsets.UTF_8));
-            round.model()
-                    .validation()
-                    .flatMap(Validation::samples)
-                    .ifPresent(samples -> output.write("samples/" + name + ".png", store.read(samples)));
+            String plot = new CurvePlot(points, "Round " + round.round()).svg();
+            output.write("curves/" + name + ".svg", plot.getBytes(StandardCharsets.UTF_8));
+            Optional<ArtifactRef> samples = round.model().validation().flatMap(Validation::samples);
+            samples.ifPresent(sheet -> output.write("samples/" + name + ".png", store.read(sheet)));
             output.write("checkpoints/" + name + ".json", store.read(round.curve()));
-            writeCheckpoint(round, output, "checkpoints/" + name);
+            List<StoredFile> files = Checkpoints.read(store, round.curve()).files();
+            long bytes =
+                    files.stream().mapToLong(file -> file.artifact().size()).sum();
+            copy(bytes <= LARGEST_CHECKPOINT ? files : List.of(), output, "checkpoints/" + name);
         }
-        output.write("config.json", json(request.config()));
+        TrainingConfig config = request.config();
+        output.write("config.json", out -> out.write(Json.READABLE.writeValueAsBytes(config)));
         Summary summary = new Summary(
-                FORMAT_VERSION,
-                request.name(),
-                request.workflowId(),
-                request.best(),
-                request.rounds(),
-                request.config());
-        output.write(SUMMARY, json(summary));
+                FORMAT_VERSION, request.name(), request.workflowId(), request.best(), request.rounds(), config);
+        output.write(SUMMARY, out -> out.write(Json.READABLE.writeValueAsBytes(summary)));
         return request.output() + (request.output().endsWith("/") ? "" : "/") + "model/";
-    }
-
-    /** Writes the files of a round's last checkpoint, unless they are too large. */
-    private void writeCheckpoint(RoundResult round, OutputFolder output, String folder) {
-        List<StoredFile> files = Checkpoints.read(store, round.curve()).files();
-        long bytes = files.stream().mapToLong(file -> file.artifact().size()).sum();
-        copy(bytes <= LARGEST_CHECKPOINT ? files : List.of(), output, folder);
     }
 
     /** Writes a folder; no file of an earlier training stays in it. */
     private void copy(List<StoredFile> files, OutputFolder output, String folder) {
         output.tidy(folder);
-        files.forEach(file -> output.write(folder + "/" + file.name(), content(file)));
-        output.keepOnly(folder, files.stream().map(StoredFile::name).collect(Collectors.toSet())::contains);
-    }
-
-    private Content content(StoredFile file) {
-        return out -> {
+        files.forEach(file -> output.write(folder + "/" + file.name(), out -> {
             try (InputStream in = store.open(file.artifact())) {
                 in.transferTo(out);
             }
-        };
-    }
-
-    private static Content json(Object value) {
-        return out -> out.write(Json.READABLE.writeValueAsBytes(value));
+        }));
+        output.keepOnly(folder, files.stream().map(StoredFile::name).collect(Collectors.toSet())::contains);
     }
 
     /** A line a step; a cell is empty where nothing was measured. */

@@ -3,14 +3,15 @@ package io.flowcut.activities.training.run;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.output.SafeNames;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Flat folders of files in the artifact store, each file an object of its own. */
@@ -20,37 +21,33 @@ public record StoredFolder(ArtifactStore store) {
 
     public record StoredFile(String name, ArtifactRef artifact) {}
 
-    /** Stores the files of a folder, sorted by name. */
-    public List<StoredFile> putFiles(Path folder) {
-        List<StoredFile> files = new ArrayList<>();
-        try (Stream<Path> listed = Files.list(folder)) {
-            for (Path file : listed.sorted().toList()) {
-                files.add(new StoredFile(file.getFileName().toString(), store.put(FILE_TYPE, file)));
+    /** Stores the files that are written into an empty folder, sorted by name. */
+    List<StoredFile> putFiles(Consumer<Path> writer) {
+        try (WorkFolder folder = new WorkFolder()) {
+            writer.accept(folder.path());
+            try (Stream<Path> files = Files.list(folder.path())) {
+                return files.sorted()
+                        .map(file -> new StoredFile(file.getFileName().toString(), store.put(FILE_TYPE, file)))
+                        .toList();
+            } catch (IOException e) {
+                throw FlowCutException.storage(folder.path(), "cannot be read: " + e.getMessage(), e);
             }
-        } catch (IOException e) {
-            throw FlowCutException.storage(folder, "cannot be read: " + e.getMessage(), e);
         }
-        return files;
     }
 
-    /** Stores a folder; returns the list of its files. */
-    public ArtifactRef put(Path folder) {
-        return store.put(MEDIA_TYPE, Json.bytes(putFiles(folder)));
+    /** The same; returns the list of the files. */
+    ArtifactRef put(Consumer<Path> writer) {
+        return store.put(MEDIA_TYPE, Json.bytes(putFiles(writer)));
     }
 
     public List<StoredFile> files(ArtifactRef list) {
         return List.of(StoredJson.readOrLost(store, list, StoredFile[].class));
     }
 
+    /** Copies files into a folder that exists. */
     public void fetch(List<StoredFile> files, Path folder) {
-        try {
-            Files.createDirectories(folder);
-            for (StoredFile file : files) {
-                Path target = folder.resolve(SafeNames.require(file.name(), folder.toString()));
-                store.copy(file.artifact(), target);
-            }
-        } catch (IOException e) {
-            throw FlowCutException.storage(folder, "cannot be written: " + e.getMessage(), e);
+        for (StoredFile file : files) {
+            store.copy(file.artifact(), folder.resolve(SafeNames.require(file.name(), folder.toString())));
         }
     }
 }

@@ -31,7 +31,7 @@ public interface TrainingBackend {
     TrainingSession session(TrainingConfig config, ClipSource clips);
 
     /**
-     * Figures of a model on the validation side of a dataset. The step and the time are filled in by the caller.
+     * Metrics of a model on the validation side of a dataset. The step and the time are filled in by the caller.
      *
      * @param model folder that {@link TrainingSession#exportModel} wrote
      * @param alive to be called often; throws when the work shall stop

@@ -20,35 +20,31 @@ final class AdamW {
     private static final double BETA1 = 0.9;
     private static final double BETA2 = 0.999;
     private static final double EPSILON = 1e-8;
+    private static final String MEAN = "mean.";
+    private static final String VARIANCE = "variance.";
+
     /** Endings of the names of learned codes. */
     private static final List<String> CODES = List.of("query_feat", "query_embed", "level_embed");
 
     private final Map<String, Parameter> weights;
-    private final Map<String, NDArray> means = new LinkedHashMap<>();
-    private final Map<String, NDArray> variances = new LinkedHashMap<>();
+    private final Map<String, NDArray> moments = new LinkedHashMap<>();
     private final double weightDecay;
     private final double backboneRate;
 
-    /**
-     * @param backboneRate factor of the rate for weights of the backbone
-     */
+    /** @param backboneRate factor of the rate for weights of the backbone */
     AdamW(NDManager manager, Map<String, Parameter> weights, double weightDecay, double backboneRate) {
         this.weights = weights;
         this.weightDecay = weightDecay;
         this.backboneRate = backboneRate;
-        weights.forEach((name, weight) -> {
-            means.put(name, manager.zeros(weight.getArray().getShape()));
-            variances.put(name, manager.zeros(weight.getArray().getShape()));
-        });
+        for (String moment : List.of(MEAN, VARIANCE)) {
+            weights.forEach((name, weight) ->
+                    moments.put(moment + name, manager.zeros(weight.getArray().getShape())));
+        }
     }
 
-    /** First moments of the gradients, by the names of the weights. */
-    Map<String, NDArray> means() {
-        return means;
-    }
-
-    Map<String, NDArray> variances() {
-        return variances;
+    /** The first and second moments of the gradients, by their names in a checkpoint. */
+    Map<String, NDArray> moments() {
+        return moments;
     }
 
     /**
@@ -57,24 +53,19 @@ final class AdamW {
      * @param scale factor of all gradients
      */
     void update(long step, double rate, double scale) {
-        Pass.withoutGradients(() -> updateAll(step, rate, scale));
-    }
-
-    private int updateAll(long step, double rate, double scale) {
         double meanPart = 1 - Math.pow(BETA1, (double) step);
         double variancePart = Math.sqrt(1 - Math.pow(BETA2, (double) step));
-        weights.forEach((name, weight) -> {
+        weights.forEach((name, weight) -> Pass.withoutGradients(() -> {
             double own = name.startsWith("backbone.") ? rate * backboneRate : rate;
             NDArray array = weight.getArray();
-            if (decays(name, array)) {
+            if (array.getShape().dimension() > 1 && CODES.stream().noneMatch(name::endsWith)) {
                 array.muli(1 - own * weightDecay);
             }
             try (NDArray gradient = array.getGradient()) {
-                // The engine leaves the correction of the variance out of the denominator; it is in rate and epsilon
-                // here.
+                // The engine's denominator lacks the correction of the variance, so rate and epsilon have it.
                 array.getNDArrayInternal()
                         .adamUpdate(
-                                new NDList(array, gradient, means.get(name), variances.get(name)),
+                                new NDList(array, gradient, moments.get(MEAN + name), moments.get(VARIANCE + name)),
                                 new NDList(array),
                                 (float) own,
                                 (float) (own * variancePart / meanPart),
@@ -87,12 +78,8 @@ final class AdamW {
                                 false,
                                 true);
             }
-        });
-        return weights.size();
-    }
-
-    private static boolean decays(String name, NDArray array) {
-        return array.getShape().dimension() > 1 && CODES.stream().noneMatch(name::endsWith);
+            return array;
+        }));
     }
 
     void clearGradients() {

@@ -59,13 +59,13 @@ public final class DjlTrainingSession implements TrainingSession {
     private long step;
     private double rateScale = 1;
 
-    private DjlTrainingSession(TrainingLoopConfig loop, Learner learner, NDManager manager, DataType type) {
+    DjlTrainingSession(TrainingLoopConfig loop, Learner learner, NDManager manager, DataType type) {
         this.loop = loop;
         this.learner = learner;
         this.manager = manager;
         this.network = learner.start(manager);
         this.type = type;
-        Map<String, Parameter> trained = new LinkedHashMap<>(network.weights());
+        Map<String, Parameter> trained = network.weights();
         trained.values().removeIf(weight -> !weight.requiresGradient());
         trained.values().forEach(weight -> weight.getArray().setRequiresGradient(true));
         this.optimizer = new AdamW(manager, trained, loop.weightDecay(), loop.backboneRate());
@@ -82,15 +82,9 @@ public final class DjlTrainingSession implements TrainingSession {
             Engines engines, TrainingLoopConfig loop, Learner learner, ComputeDevice device) {
         // DJL's PyTorch engine has no BFLOAT16.
         boolean exact = !device.djl().isGpu() || loop.precision().equals("fp32");
-        return open(engines, loop, learner, device, exact ? DataType.FLOAT32 : DataType.FLOAT16);
-    }
-
-    /** The same in a type, on a CPU as well. */
-    static DjlTrainingSession open(
-            Engines engines, TrainingLoopConfig loop, Learner learner, ComputeDevice device, DataType type) {
         NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(device.djl());
         try {
-            return new DjlTrainingSession(loop, learner, manager, type);
+            return new DjlTrainingSession(loop, learner, manager, exact ? DataType.FLOAT32 : DataType.FLOAT16);
         } catch (RuntimeException e) {
             learner.close();
             manager.close();
@@ -112,14 +106,24 @@ public final class DjlTrainingSession implements TrainingSession {
     public StepReport advance() {
         long start = System.nanoTime();
         try (NDManager scope = manager.newSubManager()) {
-            Gradients gradients = gradients(scope);
-            double rate = rate(loop, step) * rateScale;
-            double clip = loop.clipNorm();
-            double shrink = clip > 0 && gradients.norm() > clip ? clip / gradients.norm() : 1;
-            optimizer.update(step + 1, rate, shrink / lossScale.value());
-            lossScale.good();
-            step++;
-            return report(gradients, rate, (System.nanoTime() - start) * 1e-9);
+            while (true) {
+                float[] terms = backward();
+                if (!Double.isFinite(sum(terms))) {
+                    throw new NonFiniteLossException("step " + (step + 1) + ": the loss is " + sum(terms));
+                }
+                double norm = optimizer.gradientNorm(scope) / lossScale.value();
+                if (Double.isFinite(norm)) {
+                    double rate = update(norm);
+                    return new StepReport(
+                            step, sum(terms), named(terms), rate, norm, (System.nanoTime() - start) * 1e-9);
+                }
+                if (!lossScale.canShrink()) {
+                    throw new NonFiniteLossException("step " + (step + 1) + ": the norm of the gradients is " + norm);
+                }
+                // A smaller loss scale may mend the gradients.
+                lossScale.shrink();
+                optimizer.clearGradients();
+            }
         } catch (RuntimeException e) {
             if (EngineFailures.isOutOfMemory(e)) {
                 throw new FlowCutException(
@@ -131,10 +135,7 @@ public final class DjlTrainingSession implements TrainingSession {
         }
     }
 
-    /**
-     * The learning rate of a step, counted from 0: it grows evenly during the warmup, then follows the
-     * schedule.
-     */
+    /** The learning rate of a step, counted from 0: it grows evenly during the warmup, then follows the schedule. */
     static double rate(TrainingLoopConfig loop, long step) {
         int warmup = Math.min(loop.warmupSteps(), loop.steps() / 2);
         if (step < warmup) {
@@ -149,35 +150,18 @@ public final class DjlTrainingSession implements TrainingSession {
                 };
     }
 
-    /**
-     * Gradients that lie in the weights.
-     *
-     * @param terms (3, L): class, mask and dice of each layer, means over the batches
-     * @param norm their norm
-     */
-    private record Gradients(float[] terms, double norm) {}
-
-    /** Computes gradients; with a smaller loss scale again as long as that may mend them. */
-    private Gradients gradients(NDManager scope) {
-        while (true) {
-            float[] terms = backward();
-            double norm = optimizer.gradientNorm(scope) / lossScale.value();
-            double total = sum(terms);
-            if (!Double.isFinite(total)) {
-                throw new NonFiniteLossException("step " + (step + 1) + ": the loss is " + total);
-            }
-            if (Double.isFinite(norm)) {
-                return new Gradients(terms, norm);
-            }
-            if (!lossScale.canShrink()) {
-                throw new NonFiniteLossException("step " + (step + 1) + ": the norm of the gradients is " + norm);
-            }
-            lossScale.shrink();
-            optimizer.clearGradients();
-        }
+    /** Changes the weights by their gradients, which have this norm; returns the learning rate. */
+    private double update(double norm) {
+        double rate = rate(loop, step) * rateScale;
+        double clip = loop.clipNorm();
+        double shrink = clip > 0 && norm > clip ? clip / norm : 1;
+        optimizer.update(step + 1, rate, shrink / lossScale.value());
+        lossScale.good();
+        step++;
+        return rate;
     }
 
-    /** Adds up the gradients of all batches of a step; returns the terms of the loss. */
+    /** Adds up the gradients of all batches of a step; returns the terms (3, L) of the loss, as means over the batches. */
     private float[] backward() {
         float[] sum = new float[0];
         for (int part = 0; part < loop.accumulation(); part++) {
@@ -203,8 +187,7 @@ public final class DjlTrainingSession implements TrainingSession {
     }
 
     /** The terms are those of the last layer, then the sum over all others. */
-    private StepReport report(Gradients gradients, double rate, double seconds) {
-        float[] terms = gradients.terms();
+    private Map<String, Double> named(float[] terms) {
         int layers = terms.length / 3;
         Map<String, Double> named = new LinkedHashMap<>();
         double last = 0;
@@ -214,9 +197,8 @@ public final class DjlTrainingSession implements TrainingSession {
             named.put(names.get(i), value);
             last += value;
         }
-        double total = sum(terms);
-        named.put("auxiliary", total - last);
-        return new StepReport(step, total, named, rate, gradients.norm(), seconds);
+        named.put("auxiliary", sum(terms) - last);
+        return named;
     }
 
     private static double sum(float[] values) {
@@ -242,7 +224,7 @@ public final class DjlTrainingSession implements TrainingSession {
             Files.createDirectories(folder);
             Json.COMPACT.writeValue(file.toFile(), new State(step, lossScale.value(), lossScale.goodSteps()));
         } catch (IOException e) {
-            throw FlowCutException.storage(file.toString(), "cannot be written", e);
+            throw FlowCutException.storage(file, "cannot be written", e);
         }
         WeightsFile.save(folder.resolve(ARRAYS), arrays());
     }
@@ -250,8 +232,7 @@ public final class DjlTrainingSession implements TrainingSession {
     private Map<String, NDArray> arrays() {
         Map<String, NDArray> arrays = new LinkedHashMap<>();
         network.arrays().forEach((name, array) -> arrays.put("weight." + name, array));
-        optimizer.means().forEach((name, array) -> arrays.put("mean." + name, array));
-        optimizer.variances().forEach((name, array) -> arrays.put("variance." + name, array));
+        arrays.putAll(optimizer.moments());
         return arrays;
     }
 
@@ -273,11 +254,6 @@ public final class DjlTrainingSession implements TrainingSession {
     public void exportModel(Path folder) {
         learner.export(folder, step);
         WeightsFile.save(folder.resolve(ModelDescription.WEIGHTS), network.arrays());
-    }
-
-    /** Number of arrays that the session holds in the engine, for tests. */
-    int held() {
-        return manager.getManagedArrays().size();
     }
 
     @Override

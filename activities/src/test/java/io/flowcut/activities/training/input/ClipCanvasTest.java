@@ -2,6 +2,7 @@ package io.flowcut.activities.training.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import java.util.List;
@@ -19,9 +20,8 @@ class ClipCanvasTest {
                 .toList();
         ClipCanvas canvas = new ClipCanvas(1, SIDE, SIDE);
         canvas.place(
-                new ClipCanvas.Pictures(List.of(new byte[3 * SIDE * SIDE]), SIDE, SIDE, List.of(), null),
+                new ClipCanvas.Pictures(List.of(new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])), List.of(), null),
                 objects,
-                0,
                 new ClipCanvas.ClipPlacement(false, 1, 0, 0));
         byte[] rgb = canvas.clip(true).pictures().rgb();
         assertThat(IntStream.range(0, SIDE * SIDE).filter(i -> rgb[3 * i] != 0)).hasSize((260 - 255) * 16);

@@ -58,7 +58,12 @@ class DatasetClipsTest {
     }
 
     private DatasetClips open(AugmentationConfig augmentation, int height, int width, long cache) {
-        return DatasetClips.open(boxes.uri(), config(augmentation, height, width), storage, Runtimes.OBJECTNESS, cache);
+        return new DatasetClips(
+                AssembledDataset.open(boxes.uri(), storage),
+                config(augmentation, height, width),
+                storage,
+                Runtimes.OBJECTNESS,
+                cache);
     }
 
     /** Which clip of a whole dataset's this is: its video by its green, its frame by where the red box begins. */
@@ -232,8 +237,12 @@ class DatasetClipsTest {
     @Test
     void allFramesOfAClipAreChangedAlike() throws IOException {
         RedBoxes still = RedBoxes.local(folder.resolve("still"), storage, 3, 0).write(2);
-        try (DatasetClips clips =
-                DatasetClips.open(still.uri(), config(ALL, 64, 96), storage, Runtimes.OBJECTNESS, 1 << 20)) {
+        try (DatasetClips clips = new DatasetClips(
+                AssembledDataset.open(still.uri(), storage),
+                config(ALL, 64, 96),
+                storage,
+                Runtimes.OBJECTNESS,
+                1 << 20)) {
             for (int p = 0; p < 40; p++) {
                 TrainingClip clip = clips.clip(p);
                 int frame = clip.height() * clip.width();
@@ -261,8 +270,8 @@ class DatasetClipsTest {
         try (DatasetClips forward = open(ALL, 64, 96, 1 << 20);
                 DatasetClips noCache = open(ALL, 64, 96, 1);
                 ClipSource ahead = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS);
-                DatasetClips other = DatasetClips.open(
-                        boxes.uri(),
+                DatasetClips other = new DatasetClips(
+                        AssembledDataset.open(boxes.uri(), storage),
                         Configs.training(Map.of("height", 64, "width", 96), Map.of("seed", 4), ALL),
                         storage,
                         Runtimes.OBJECTNESS,
@@ -313,13 +322,13 @@ class DatasetClipsTest {
         int frame = 3 * 48 * 32;
         try (DatasetFrames frames = new DatasetFrames(storage, Optional.empty(), 48, 32, 2L * frame + 10)) {
             DatasetVideo video = dataset.videos().get("video1");
-            byte[] first = frames.read(video, 0);
+            byte[] first = frames.read(video, 0).pixels();
             assertThat(first).hasSize(frame);
-            assertThat(frames.read(video, 0)).isSameAs(first);
+            assertThat(frames.read(video, 0).pixels()).isSameAs(first);
             frames.read(video, 1);
             frames.read(video, 2);
             assertThat(frames.held()).isEqualTo(2L * frame);
-            assertThat(frames.read(video, 0)).isEqualTo(first);
+            assertThat(frames.read(video, 0).pixels()).isEqualTo(first);
             // A quarter of the pixels, each the mean of four.
             assertThat(first[1] & 0xff).isEqualTo(RedBoxes.green(1));
         }
@@ -328,8 +337,8 @@ class DatasetClipsTest {
     @Test
     void whatCannotBeReadIsRefusedInOneLine() throws IOException {
         assertRefused(folder.resolve("nothing").toString(), ErrorType.BAD_INPUT, "no dataset.json there");
-        assertThatThrownBy(() -> DatasetClips.open(
-                        boxes.uri(),
+        assertThatThrownBy(() -> new DatasetClips(
+                        AssembledDataset.open(boxes.uri(), storage),
                         Configs.training(Map.of(), Map.of("clipFrames", 3), NONE),
                         storage,
                         Runtimes.OBJECTNESS,

@@ -9,6 +9,7 @@ import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class SingleFramesTest {
         train.withArray("annotations").remove(1);
         Json.COMPACT.writeValue(file.toFile(), train);
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
-            SingleFrames frames = new SingleFrames(dataset.train());
+            List<Example> frames = dataset.train().singleFrames();
             assertThat(IntStream.range(0, frames.size())
                             .map(i -> frames.get(i).objects().size()))
                     .containsExactly(1, 2, 1);
@@ -42,7 +43,7 @@ class SingleFramesTest {
         ((ObjectNode) train.at("/annotations/1")).set("segmentations", train.at("/annotations/2/segmentations"));
         Json.COMPACT.writeValue(file.toFile(), train);
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
-            assertThat(new SingleFrames(dataset.train()).get(0).objects()).hasSize(2);
+            assertThat(dataset.train().singleFrames().get(0).objects()).hasSize(2);
         }
     }
 }

@@ -23,7 +23,6 @@ import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Predictors;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.AssembledDataset;
-import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.activities.training.rounds.NextLabels.RoundDataset;
@@ -42,7 +41,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,9 +137,8 @@ class RoundsTest {
     private List<Segment> segments(String name) {
         try (AssembledDataset dataset =
                 AssembledDataset.open(folder.resolve(name).toString(), storage)) {
-            DatasetSide train = dataset.train();
-            return IntStream.range(0, train.size())
-                    .mapToObj(index -> train.segment(index).segment())
+            return dataset.train().stream()
+                    .map(one -> new Segment(one.frames(), one.objects()))
                     .toList();
         }
     }

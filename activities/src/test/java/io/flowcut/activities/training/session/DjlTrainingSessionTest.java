@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.layers.Tensor;
@@ -69,12 +71,13 @@ class DjlTrainingSessionTest {
 
     @Test
     void keepsNothingFromAStep() {
-        try (DjlTrainingSession session = TinyTraining.open(CONFIG, clips())) {
+        NDManager manager = TinyTraining.manager();
+        try (DjlTrainingSession session = TinyTraining.open(CONFIG, clips(), manager, DataType.FLOAT32)) {
             session.advance();
-            int arrays = session.held();
+            int arrays = manager.getManagedArrays().size();
             session.advance();
             session.advance();
-            assertThat(session.held()).isEqualTo(arrays);
+            assertThat(manager.getManagedArrays()).hasSize(arrays);
         }
     }
 

@@ -11,8 +11,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
-import io.flowcut.activities.models.runtime.ComputeDevice;
-import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.FrozenBackbone;
 import io.flowcut.activities.models.solo.SoloLearner;
@@ -77,8 +75,7 @@ class SoloTrainingTest {
         TrainingConfig config = Configs.dinov2(RedBoxes.HEIGHT, RedBoxes.WIDTH, steps);
         ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 1);
         try (ClipSource clips = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS);
-                DjlTrainingSession session = DjlTrainingSession.open(
-                        new Engines(1),
+                DjlTrainingSession session = new DjlTrainingSession(
                         config.loop(),
                         new SoloLearner(
                                 config,
@@ -86,7 +83,7 @@ class SoloTrainingTest {
                                 FrozenBackbone.shipped(),
                                 runtime,
                                 new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
-                        ComputeDevice.CPU,
+                        TinyTraining.manager(),
                         type)) {
             work.accept(session);
         }
@@ -137,7 +134,7 @@ class SoloTrainingTest {
             new NextLabels(storage).write(dataset, selector, new OutputFolder(storage.files(), next), () -> {});
             try (AssembledDataset round = AssembledDataset.open(next, storage)) {
                 assertThat(round.train().classes()).containsExactly("red", "blaue Kiste");
-                assertThat(round.train().segment(0).segment().objects())
+                assertThat(round.train().get(0).objects())
                         .extracting(Segment.SegmentObject::className)
                         .containsExactlyInAnyOrder("red", "blaue Kiste");
             }

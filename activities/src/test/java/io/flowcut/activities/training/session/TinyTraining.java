@@ -1,5 +1,6 @@
 package io.flowcut.activities.training.session;
 
+import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import io.flowcut.activities.models.mask2former.Mask2FormerLearner;
 import io.flowcut.activities.models.runtime.ComputeDevice;
@@ -54,16 +55,21 @@ final class TinyTraining {
     }
 
     static DjlTrainingSession open(TrainingConfig config, ClipSource clips) {
-        return open(config, clips, DataType.FLOAT32);
+        return open(config, clips, manager(), DataType.FLOAT32);
     }
 
     /** In half precision, as on a GPU; a processor is slow at it, and slower with threads that wait for each other. */
     static DjlTrainingSession openHalf(TrainingConfig config, ClipSource clips) {
-        return open(config, clips, DataType.FLOAT16);
+        return open(config, clips, manager(), DataType.FLOAT16);
     }
 
-    private static DjlTrainingSession open(TrainingConfig config, ClipSource clips, DataType type) {
+    static NDManager manager() {
+        return new Engines(1).load(Engines.PYTORCH).newBaseManager(ComputeDevice.CPU.djl());
+    }
+
+    /** @param manager closed with the session */
+    static DjlTrainingSession open(TrainingConfig config, ClipSource clips, NDManager manager, DataType type) {
         Learner learner = new Mask2FormerLearner(config, clips, Optional.empty());
-        return DjlTrainingSession.open(new Engines(1), config.loop(), learner, ComputeDevice.CPU, type);
+        return new DjlTrainingSession(config.loop(), learner, manager, type);
     }
 }
