@@ -25,7 +25,12 @@ public record BinaryMask(int width, int height, byte[] pixels) {
         return new BinaryMask(width, height, new byte[Math.multiplyExact(width, height)]);
     }
 
-    /** The pixels of a box that pass a test, which gets their index. */
+    /** The pixels that pass a test, which gets their index. */
+    public static BinaryMask where(int width, int height, IntPredicate inside) {
+        return where(width, height, new Box(0, 0, width, height), inside);
+    }
+
+    /** The same within a box. */
     public static BinaryMask where(int width, int height, Box box, IntPredicate inside) {
         byte[] pixels = new byte[width * height];
         for (int y = box.top(); y < box.bottom(); y++) {
@@ -46,7 +51,6 @@ public record BinaryMask(int width, int height, byte[] pixels) {
         return new BinaryMask(width, height, pixels);
     }
 
-    /** Number of pixels inside. */
     public int area() {
         int area = 0;
         for (byte pixel : pixels) {
@@ -57,12 +61,32 @@ public record BinaryMask(int width, int height, byte[] pixels) {
 
     /** Fills holes in place: 4-connected regions outside the mask that do not touch the border of the image. */
     public void fillHoles() {
-        // What touches the border of the mask's box is open to that of the image.
-        box().ifPresent(box -> {
-            BinaryMask part = cut(box);
-            part.fillFromBorder();
-            box.paste(part.pixels, pixels, width);
-        });
+        box().ifPresent(this::fillHoles);
+    }
+
+    /** Floods the background from a margin around the mask's box. A step beyond the end of a row only leads into the margin again. */
+    private void fillHoles(Box box) {
+        Box inner = new Box(1, 1, box.width(), box.height());
+        int stride = box.width() + 2;
+        byte[] padded = new byte[stride * (box.height() + 2)];
+        inner.paste(box.cut(pixels, width, 1), padded, stride);
+        int[] steps = {-1, 1, -stride, stride};
+        int[] stack = new int[padded.length];
+        padded[0] = OPEN;
+        for (int depth = 1; depth > 0; ) {
+            int pixel = stack[--depth];
+            for (int step : steps) {
+                int next = pixel + step;
+                if (next >= 0 && next < padded.length && padded[next] == 0) {
+                    padded[next] = OPEN;
+                    stack[depth++] = next;
+                }
+            }
+        }
+        for (int i = 0; i < padded.length; i++) {
+            padded[i] = (byte) (padded[i] == OPEN ? 0 : 1);
+        }
+        box.paste(inner.cut(padded, stride, 1), pixels, width);
     }
 
     /** A copy of what lies in a box. */
@@ -91,39 +115,5 @@ public record BinaryMask(int width, int height, byte[] pixels) {
             }
         }
         return bottom == 0 ? Optional.empty() : Optional.of(new Box(left, top, right - left, bottom - top));
-    }
-
-    private void fillFromBorder() {
-        int[] stack = new int[pixels.length];
-        int depth = 0;
-        for (int x = 0; x < width; x++) {
-            depth = open(x, stack, depth);
-            depth = open(pixels.length - 1 - x, stack, depth);
-        }
-        for (int y = 0; y < height; y++) {
-            depth = open(y * width, stack, depth);
-            depth = open(y * width + width - 1, stack, depth);
-        }
-        while (depth > 0) {
-            int pixel = stack[--depth];
-            int x = pixel % width;
-            depth = x > 0 ? open(pixel - 1, stack, depth) : depth;
-            depth = x < width - 1 ? open(pixel + 1, stack, depth) : depth;
-            depth = pixel >= width ? open(pixel - width, stack, depth) : depth;
-            depth = pixel < pixels.length - width ? open(pixel + width, stack, depth) : depth;
-        }
-        for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = (byte) (pixels[i] == OPEN ? 0 : 1);
-        }
-    }
-
-    /** Marks a pixel outside the mask as open to the border and puts it on the stack, once. */
-    private int open(int pixel, int[] stack, int depth) {
-        if (pixels[pixel] != 0) {
-            return depth;
-        }
-        pixels[pixel] = OPEN;
-        stack[depth] = pixel;
-        return depth + 1;
     }
 }

@@ -26,8 +26,7 @@ public record BoxedMask(Box box, BinaryMask inside) {
     /** The pixels of a box that pass a test, which is given their indices in a frame of this width. */
     public static BoxedMask where(Box box, int width, IntPredicate inside) {
         IntPredicate inBox = i -> inside.test((box.top() + i / box.width()) * width + box.left() + i % box.width());
-        Box whole = new Box(0, 0, box.width(), box.height());
-        return new BoxedMask(box, BinaryMask.where(box.width(), box.height(), whole, inBox));
+        return new BoxedMask(box, BinaryMask.where(box.width(), box.height(), inBox));
     }
 
     /** Whether it has a pixel of the frame. */

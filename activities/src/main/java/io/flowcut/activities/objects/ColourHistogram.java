@@ -24,13 +24,8 @@ public record ColourHistogram(@JsonValue byte[] bins) {
         }
     }
 
-    /**
-     * A histogram from numbers of pixels.
-     *
-     * @param counts {@value #BINS} of them, at {@link #bin}
-     */
+    /** A histogram from the number of pixels in each {@link #bin}. */
     public static ColourHistogram ofCounts(int[] counts) {
-
         long largest = Arrays.stream(counts).reduce(0, Math::max);
         byte[] bins = new byte[counts.length];
         for (int i = 0; largest > 0 && i < bins.length; i++) {

@@ -60,7 +60,6 @@ public record FrameObject(
         return new FrameObject(other, boxOnly, score, colours, identity, category, embedding);
     }
 
-    /** The same on a grid of another size. */
     public FrameObject resized(int width, int height) {
         return with(mask.resized(width, height));
     }

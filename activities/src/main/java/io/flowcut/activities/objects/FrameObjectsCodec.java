@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.util.Optional;
 
 /** The masks of one frame as the bytes of one record: JSON in UTF-8. Thread-safe. */
 public final class FrameObjectsCodec {
@@ -22,11 +23,8 @@ public final class FrameObjectsCodec {
     /** @throws FlowCutException of type BadInput when it is none */
     public FrameObjects decode(byte[] record) {
         try {
-            FrameObjects masks = JSON.readValue(record, FrameObjects.class);
-            if (masks == null) {
-                throw new FlowCutException(ErrorType.BAD_INPUT, "masks record: null");
-            }
-            return masks;
+            return Optional.ofNullable(JSON.readValue(record, FrameObjects.class))
+                    .orElseThrow(() -> new FlowCutException(ErrorType.BAD_INPUT, "masks record: null"));
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             throw new FlowCutException(ErrorType.BAD_INPUT, "masks record: " + cause, e);

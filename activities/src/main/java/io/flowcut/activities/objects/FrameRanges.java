@@ -4,7 +4,6 @@ import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /** Sets of frames as lists of ranges, such as the frames of a video that are complete. */
 public final class FrameRanges {
@@ -25,27 +24,21 @@ public final class FrameRanges {
 
     /** The frames of both. They are ascending, and no two touch. */
     public static List<FrameRange> with(List<FrameRange> ranges, List<FrameRange> added) {
-        return combined(ranges, added, BitSet::or);
+        return combined(ranges, added, /* included= */ true);
     }
 
     public static List<FrameRange> without(List<FrameRange> ranges, List<FrameRange> removed) {
-        return combined(ranges, removed, BitSet::andNot);
+        return combined(ranges, removed, /* included= */ false);
     }
 
-    private static List<FrameRange> combined(
-            List<FrameRange> ranges, List<FrameRange> others, BiConsumer<BitSet, BitSet> rule) {
-        BitSet frames = frames(ranges);
-        rule.accept(frames, frames(others));
+    private static List<FrameRange> combined(List<FrameRange> ranges, List<FrameRange> others, boolean included) {
+        BitSet frames = new BitSet();
+        ranges.forEach(range -> frames.set(range.first(), range.end()));
+        others.forEach(range -> frames.set(range.first(), range.end(), included));
         List<FrameRange> runs = new ArrayList<>();
         for (int first = frames.nextSetBit(0); first >= 0; first = frames.nextSetBit(frames.nextClearBit(first))) {
             runs.add(new FrameRange(first, frames.nextClearBit(first)));
         }
         return runs;
-    }
-
-    private static BitSet frames(List<FrameRange> ranges) {
-        BitSet frames = new BitSet();
-        ranges.forEach(range -> frames.set(range.first(), range.end()));
-        return frames;
     }
 }

@@ -29,25 +29,27 @@ public final class HungarianAssignment {
                 }
             }
         }
-        if (rows <= columns) {
-            return solveWide(cost, rows, columns);
-        }
-        double[][] turned = new double[columns][rows];
-        for (int i = 0; i < rows; i++) {
-            for (int j = 0; j < columns; j++) {
-                turned[j][i] = cost[i][j];
+        if (rows > columns) {
+            double[][] turned = new double[columns][rows];
+            for (int i = 0; i < rows; i++) {
+                for (int j = 0; j < columns; j++) {
+                    turned[j][i] = cost[i][j];
+                }
             }
+            return rowOfEachColumn(turned, columns, rows);
         }
-        int[] rowOfColumn = solveWide(turned, columns, rows);
+        int[] rowOf = rowOfEachColumn(cost, rows, columns);
         int[] assignment = new int[rows];
-        Arrays.fill(assignment, FREE);
         for (int j = 0; j < columns; j++) {
-            assignment[rowOfColumn[j]] = j;
+            if (rowOf[j] != FREE) {
+                assignment[rowOf[j]] = j;
+            }
         }
         return assignment;
     }
 
-    private static int[] solveWide(double[][] cost, int rows, int columns) {
+    /** @param rows at most as many as columns */
+    private static int[] rowOfEachColumn(double[][] cost, int rows, int columns) {
         double[] rowPotential = new double[rows];
         double[] columnPotential = new double[columns];
         int[] rowOf = new int[columns];
@@ -95,12 +97,6 @@ public final class HungarianAssignment {
             }
             rowOf[column] = start;
         }
-        int[] assignment = new int[rows];
-        for (int j = 0; j < columns; j++) {
-            if (rowOf[j] != FREE) {
-                assignment[rowOf[j]] = j;
-            }
-        }
-        return assignment;
+        return rowOf;
     }
 }

@@ -178,9 +178,7 @@ public final class MaskSpill implements AutoCloseable {
 
     private static byte[] encode(List<TrackMask> page) {
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(bytes(page)));
-        for (TrackMask mask : page) {
-            mask.mask().writeTo(out.putInt(mask.frame()).putDouble(mask.score()));
-        }
+        page.forEach(mask -> mask.mask().writeTo(out.putInt(mask.frame()).putDouble(mask.score())));
         return Arrays.copyOf(out.array(), out.position());
     }
 

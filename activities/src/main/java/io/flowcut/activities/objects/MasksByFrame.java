@@ -16,6 +16,10 @@ public final class MasksByFrame<T> {
     /** @param index of the track among all */
     public record Seen<T>(int index, T track, TrackMask mask) {
 
+        public int frame() {
+            return mask.frame();
+        }
+
         public Rle pixels() {
             return mask.mask();
         }

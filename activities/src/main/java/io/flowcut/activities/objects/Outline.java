@@ -3,6 +3,7 @@ package io.flowcut.activities.objects;
 import com.google.common.primitives.Doubles;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.DoubleStream;
@@ -37,11 +38,7 @@ public final class Outline {
         seen = new boolean[pixels.length];
     }
 
-    /**
-     * The polygon of a mask that is not empty.
-     *
-     * @return x and y of each corner in turn, multiples of 0.5; the last is joined to the first
-     */
+    /** The polygon of a mask that is not empty: x and y of each corner in turn, multiples of 0.5. The last is joined to the first. */
     public static double[] of(Rle mask) {
         List<double[]> exact = new Outline(mask.decode()).rings();
         List<double[]> simple = exact.stream()
@@ -49,10 +46,7 @@ public final class Outline {
                 .filter(ring -> ring.length >= 6)
                 .toList();
         Comparator<double[]> bySize = Comparator.comparingInt(ring -> ring.length);
-        return simple.stream()
-                .reduce(Outline::join)
-                .or(() -> exact.stream().max(bySize))
-                .orElseThrow();
+        return simple.stream().reduce(Outline::join).orElseGet(() -> Collections.max(exact, bySize));
     }
 
     /** Every part and every hole; each has a pixel below its upper side, where it is found. */

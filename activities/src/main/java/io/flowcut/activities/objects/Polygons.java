@@ -66,11 +66,8 @@ public final class Polygons {
         int left = Math.min(x1, x2);
         int right = Math.max(x1, x2);
         int first = Math.max(0, Math.floorDiv(left - MIDDLE + SCALE - 1, SCALE));
-        for (int column = first; column < width; column++) {
+        for (int column = first; column < width && SCALE * column + MIDDLE < right; column++) {
             int x = SCALE * column + MIDDLE;
-            if (x < left || x + 1 > right) {
-                break;
-            }
             int y;
             if (flat) {
                 double slope = (double) (toY - fromY) / (toX - fromX);
@@ -78,7 +75,8 @@ public final class Polygons {
             } else {
                 y = fromY + stepOver(x, fromX, (double) (toX - fromX) / (toY - fromY), toY - fromY) - 1;
             }
-            add(column, y);
+            int row = (int) Math.ceil(Math.max(0, Math.min(height, (y + 0.5) / SCALE - 0.5)));
+            crossings.add(column * height + row);
         }
     }
 
@@ -90,11 +88,5 @@ public final class Polygons {
     private static int stepOver(int x, int fromX, double slope, int steps) {
         boolean beganLeft = fromX <= x;
         return 1 + Bisection.count(steps - 1, i -> at(fromX, slope, i + 1) <= x == beganLeft);
-    }
-
-    private void add(int column, int gridY) {
-        double y = (gridY + 0.5) / SCALE - 0.5;
-        int row = (int) Math.ceil(Math.max(0, Math.min(height, y)));
-        crossings.add(column * height + row);
     }
 }

@@ -114,21 +114,18 @@ public final class Rle {
     }
 
     /**
-     * A mask from its run lengths.
+     * A mask from its run lengths, the first outside the mask.
      *
-     * @param counts run lengths, the first outside the mask; they must add up to width times height
-     * @throws FlowCutException of type BadInput when they do not, or when one is negative
+     * @throws FlowCutException of type BadInput when they do not add up to width times height, or when one is negative
      */
     public static Rle ofCounts(int width, int height, int[] counts) {
-        long pixels = pixels(width, height);
         RunBuilder runs = new RunBuilder(counts.length);
-        long left = pixels;
+        long left = pixels(width, height);
         for (int i = 0; i < counts.length; i++) {
             left -= checked(counts[i], left);
             runs.add((i & 1) == 1, counts[i]);
         }
-        requireComplete(left);
-        return new Rle(width, height, runs.toArray());
+        return complete(width, height, runs, left);
     }
 
     /**
@@ -136,13 +133,9 @@ public final class Rle {
      *
      * @throws FlowCutException of type BadInput when the text is malformed or does not fit the size
      */
-    public static Rle parse(int width, int height, String compressed) {
-        return new Rle(width, height, read(compressed, pixels(width, height)));
-    }
-
-    private static int[] read(String text, long pixels) {
+    public static Rle parse(int width, int height, String text) {
         RunBuilder runs = new RunBuilder(Math.min(text.length(), 1 << 16));
-        long left = pixels;
+        long left = pixels(width, height);
         long previous = 0;
         long beforePrevious = 0;
         int position = 0;
@@ -173,8 +166,7 @@ public final class Rle {
             beforePrevious = previous;
             previous = value;
         }
-        requireComplete(left);
-        return runs.toArray();
+        return complete(width, height, runs, left);
     }
 
     private static long checked(long count, long left) {
@@ -184,10 +176,11 @@ public final class Rle {
         return count;
     }
 
-    private static void requireComplete(long left) {
+    private static Rle complete(int width, int height, RunBuilder runs, long left) {
         if (left != 0) {
             throw malformed("the counts end " + left + " pixels too early");
         }
+        return new Rle(width, height, runs.toArray());
     }
 
     private static FlowCutException malformed(String cause) {
@@ -287,11 +280,7 @@ public final class Rle {
         return mask;
     }
 
-    /**
-     * Writes a value at every pixel inside the mask.
-     *
-     * @param target an image of this mask's size, one byte a pixel, rows from the top
-     */
+    /** Writes a value at every pixel inside the mask, in an image of its size that has a byte a pixel and its rows from the top. */
     public void paint(byte[] target, byte value) {
         if (target.length != width * height) {
             throw new IllegalArgumentException("not an image of " + width + "x" + height);
@@ -370,7 +359,6 @@ public final class Rle {
         return new Rle(newWidth, newHeight, runs.toArray());
     }
 
-    /** Number of pixels inside. */
     public long area() {
         return area;
     }
@@ -385,16 +373,13 @@ public final class Rle {
     public Box box() {
         Box known = box;
         if (known == null) {
-            known = findBox();
+            known = area == 0 ? new Box(0, 0, 0, 0) : findBox();
             box = known;
         }
         return known;
     }
 
     private Box findBox() {
-        if (area == 0) {
-            return new Box(0, 0, 0, 0);
-        }
         int left = width;
         int top = height;
         int right = 0;
@@ -483,32 +468,22 @@ public final class Rle {
         }
         int[] a = first.counts();
         int[] b = second.counts();
-        // Positions are ends of runs; the image ends where either list does, as both end at the last pixel.
-        int i = 0;
-        int j = 0;
+        // Both lists of runs end at the last pixel.
         int endA = a[0];
         int endB = b[0];
-        int position = 0;
         long shared = 0;
-        while (true) {
+        for (int i = 0, j = 0, position = 0; i < a.length && j < b.length; ) {
             int next = Math.min(endA, endB);
-            if ((i & j & 1) == 1) {
-                shared += next - position;
-            }
+            shared += (i & j & 1) == 1 ? next - position : 0;
             position = next;
-            if (endA == next) {
-                if (++i == a.length) {
-                    return shared;
-                }
+            if (endA == next && ++i < a.length) {
                 endA += a[i];
             }
-            if (endB == next) {
-                if (++j == b.length) {
-                    return shared;
-                }
+            if (endB == next && ++j < b.length) {
                 endB += b[j];
             }
         }
+        return shared;
     }
 
     /** The union of one or more masks of the same size. */
@@ -534,26 +509,19 @@ public final class Rle {
     /** @param rule makes a pixel of those of both masks; 1 is inside, and 0 outside */
     private static int[] combine(int[] a, int[] b, IntBinaryOperator rule) {
         RunBuilder runs = new RunBuilder(a.length + b.length);
-        int i = 0;
-        int j = 0;
-        int leftA = a[0];
-        int leftB = b[0];
-        while (true) {
-            int step = Math.min(leftA, leftB);
-            boolean inside = rule.applyAsInt(i & 1, j & 1) == 1;
-            runs.add(inside, step);
-            leftA -= step;
-            leftB -= step;
-            if (leftA == 0 && ++i < a.length) {
-                leftA = a[i];
+        int endA = a[0];
+        int endB = b[0];
+        for (int i = 0, j = 0; i < a.length && j < b.length; ) {
+            int next = Math.min(endA, endB);
+            runs.add(rule.applyAsInt(i & 1, j & 1) == 1, next - runs.pixels);
+            if (endA == next && ++i < a.length) {
+                endA += a[i];
             }
-            if (leftB == 0 && ++j < b.length) {
-                leftB = b[j];
-            }
-            if (i >= a.length || j >= b.length) {
-                return runs.toArray();
+            if (endB == next && ++j < b.length) {
+                endB += b[j];
             }
         }
+        return runs.toArray();
     }
 
     private static void requireSameSize(Rle first, Rle second) {
@@ -574,10 +542,7 @@ public final class Rle {
         }
 
         void add(boolean inside, int length) {
-            if (length == 0) {
-                return;
-            }
-            if (((last & 1) == 1) != inside) {
+            if (length != 0 && ((last & 1) == 1) != inside) {
                 last++;
                 if (last == runs.length) {
                     runs = Arrays.copyOf(runs, 2 * last);

@@ -2,8 +2,8 @@ package io.flowcut.activities.objects;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.workflows.config.ClassNames;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +63,7 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
 
         /** The object as a track through the segment's own frames, whose first is 0. */
         public Track asTrack(int id) {
-            List<TrackMask> tracked = new ArrayList<>(masks.size());
-            for (int i = 0; i < masks.size(); i++) {
-                tracked.add(new TrackMask(i, masks.get(i), score));
-            }
+            List<TrackMask> tracked = new ComputedList<>(masks.size(), i -> new TrackMask(i, masks.get(i), score));
             return new Track(id, score, tracked, category == null ? null : new TrackClass(category, null));
         }
     }

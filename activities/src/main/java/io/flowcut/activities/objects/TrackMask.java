@@ -2,15 +2,27 @@ package io.flowcut.activities.objects;
 
 import io.flowcut.workflows.video.Bisection;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * A track's mask in one frame.
+ * A track's mask in one frame, at the size of the frame.
  *
- * @param frame index of the frame, from 0
- * @param mask the pixels, at the size of the frame
  * @param score quality score of the mask, in [0, 1]
  */
 public record TrackMask(int frame, Rle mask, double score) {
+
+    /** The same at other pixels. */
+    public TrackMask with(Rle other) {
+        return new TrackMask(frame, other, score);
+    }
+
+    /** The mask that a track has in a frame. */
+    public static Optional<TrackMask> at(List<TrackMask> masks, int frame) {
+        int index = before(masks, frame);
+        return index < masks.size()
+                ? Optional.of(masks.get(index)).filter(mask -> mask.frame == frame)
+                : Optional.empty();
+    }
 
     /** How many masks of a track lie before a frame. */
     public static int before(List<TrackMask> masks, int frame) {

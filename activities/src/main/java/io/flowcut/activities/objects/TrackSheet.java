@@ -26,11 +26,7 @@ public final class TrackSheet {
         this.spill = spill;
     }
 
-    /**
-     * Adds a mask of a later frame than all that the track has, unless it is empty.
-     *
-     * @param named the first one that is not null stays
-     */
+    /** Adds a mask of a later frame than all that the track has, unless it is empty. The first class that is not null stays. */
     public void add(int id, @Nullable TrackClass named, TrackMask mask) {
         if (mask.mask().area() > 0) {
             Row row = rows.computeIfAbsent(id, none -> new Row(spill));

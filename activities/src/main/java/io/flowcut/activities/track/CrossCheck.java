@@ -93,9 +93,9 @@ public final class CrossCheck {
         for (TrackMask mask : track.masks()) {
             area += mask.mask().area();
             for (MasksByFrame.Seen<Track> seen : instanceMasks.at(mask.frame())) {
-                long both = Rle.intersection(mask.mask(), seen.mask().mask());
+                long both = Rle.intersection(mask.mask(), seen.pixels());
                 covered += both;
-                if (2 * both > seen.mask().mask().area()) {
+                if (2 * both > seen.pixels().area()) {
                     inside.merge(seen.index(), both, Long::sum);
                 }
             }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
@@ -11,7 +12,6 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +20,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntBinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Decides what it means when a track begins inside another one of its shot.
@@ -32,7 +34,7 @@ import java.util.stream.IntStream;
  *   <li>Otherwise, if the parts are of similar size and last, the object has divided. Its track ends, and is the parent of two new ones.
  * </ul>
  */
-final class Divisions {
+record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     /** The share of a first or last mask that lies in the track which it comes from or goes into. */
     private static final double INSIDE = 0.3;
 
@@ -58,12 +60,8 @@ final class Divisions {
     private static final double ATTACHED = 0.7;
     private static final int SAMPLES = 16;
 
-    private final List<Track> tracks;
-    private final MasksByFrame<Track> masks;
-
     private Divisions(List<Track> tracks) {
-        this.tracks = tracks;
-        masks = new MasksByFrame<>(tracks, Track::masks);
+        this(tracks, new MasksByFrame<>(tracks, Track::masks));
     }
 
     /** The tracks of a shot, with their parents. */
@@ -74,19 +72,16 @@ final class Divisions {
     private List<Track> rejoined(MaskSpill spill, Runnable alive) {
         Map<Integer, Integer> ids = new HashMap<>();
         for (Track part : inOrder()) {
-            body(part).ifPresent(body -> ids.put(part.id(), ids.getOrDefault(body.id(), body.id())));
-            origin(part).map(Seen::track).ifPresent(whole -> {
-                Track first = whole.span().end() < part.span().end() ? whole : part;
-                int other = first.id() == part.id() ? whole.id() : part.id();
-                if (first.span().end() - part.span().first() <= BRIEF
-                        && fate(first)
-                                .filter(into -> into.track().id() == other)
-                                .isPresent()) {
-                    ids.put(part.id(), ids.getOrDefault(whole.id(), whole.id()));
-                }
-            });
+            Optional<Track> whole = origin(part).map(Seen::track).filter(one -> soonBecomeOne(one, part));
+            whole.or(() -> body(part)).ifPresent(one -> ids.put(part.id(), ids.getOrDefault(one.id(), one.id())));
         }
         return ids.isEmpty() ? tracks : rewritten((id, frame) -> ids.getOrDefault(id, id), spill, alive);
+    }
+
+    private boolean soonBecomeOne(Track whole, Track part) {
+        boolean partLasts = whole.span().end() < part.span().end();
+        Track first = partLasts ? whole : part;
+        return first.span().end() - part.span().first() <= BRIEF && endsIn(first, partLasts ? part : whole);
     }
 
     private List<Track> divided(MaskSpill spill, Runnable alive) {
@@ -99,18 +94,15 @@ final class Divisions {
         Map<Integer, Integer> parents = new HashMap<>();
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
         for (Track child : inOrder()) {
-            Optional<Seen<Track>> origin = origin(child)
-                    .filter(parent -> divides(parent, child) && !isPair(parent, child))
-                    .filter(parent -> {
-                        // What has just been born does not divide.
-                        int frame = parent.mask().frame();
-                        return piece.applyAsInt(parent.track().id(), frame)
-                                == piece.applyAsInt(parent.track().id(), frame - LASTING);
-                    });
-            if (origin.isPresent()) {
-                int id = origin.get().track().id();
-                int frame = origin.get().mask().frame();
-                int parent = piece.applyAsInt(id, frame);
+            Optional<Seen<Track>> origin = origin(child).filter(one -> divides(one, child) && !isPair(one, child));
+            if (origin.isEmpty()) {
+                continue;
+            }
+            int id = origin.get().track().id();
+            int frame = origin.get().frame();
+            int parent = piece.applyAsInt(id, frame);
+            // What has just been born does not divide.
+            if (parent == piece.applyAsInt(id, frame - LASTING)) {
                 if (pieces.computeIfAbsent(id, any -> new TreeMap<>()).putIfAbsent(frame + 1, ++last) == null) {
                     parents.put(last, parent);
                 }
@@ -143,23 +135,18 @@ final class Divisions {
     private Optional<Track> body(Track limb) {
         TrackMask first = limb.masks().get(0);
         Box near = first.mask().box().grown(1, 1);
-        if (first.frame() == 0
-                || !near.within(new Box(0, 0, first.mask().width(), first.mask().height()))
-                        .equals(near)) {
+        Box frame = new Box(0, 0, first.mask().width(), first.mask().height());
+        if (first.frame() == 0 || !near.within(frame).equals(near)) {
             return Optional.empty();
         }
         FrameRange span = limb.span();
-        List<TrackMask> samples = IntStream.range(0, SAMPLES)
-                .mapToObj(i -> limb.masks().get((int) ((long) i * limb.masks().size() / SAMPLES)))
-                .toList();
+        List<TrackMask> all = limb.masks();
+        List<TrackMask> samples = new ComputedList<>(SAMPLES, i -> all.get((int) ((long) i * all.size() / SAMPLES)));
+        Stream<Track> touched = samples.stream().flatMap(mask -> onlyNeighbour(limb, mask).stream());
         return onlyNeighbour(limb, first)
                 .filter(body -> body.className().equals(limb.className()))
                 .filter(body -> area(limb, span.first(), span.end()) < LIMB * area(body, span.first(), span.end()))
-                .filter(body -> samples.stream()
-                                .flatMap(mask -> onlyNeighbour(limb, mask).stream())
-                                .filter(other -> other.id() == body.id())
-                                .count()
-                        > ATTACHED * SAMPLES);
+                .filter(body -> touched.filter(other -> other.id() == body.id()).count() > ATTACHED * SAMPLES);
     }
 
     /** In a crowd, all that is small touches something larger. */
@@ -184,9 +171,13 @@ final class Divisions {
                         || moving.moved(0, by).iou(still) > 0);
     }
 
-    private Optional<Seen<Track>> fate(Track track) {
-        return around(
-                track.masks().get(track.masks().size() - 1).mask(), track.span().end());
+    private boolean endsIn(Track track, Track other) {
+        Optional<Seen<Track>> fate = around(last(track), track.span().end());
+        return fate.isPresent() && fate.get().track().id() == other.id();
+    }
+
+    private static Rle last(Track track) {
+        return track.masks().get(track.masks().size() - 1).mask();
     }
 
     private Optional<Seen<Track>> around(Rle mask, int frame) {
@@ -200,14 +191,14 @@ final class Divisions {
         double one = area(parent.track(), start, start + LASTING);
         double other = area(child, start, start + LASTING);
         return Math.min(parent.track().span().end(), child.span().end()) >= start + LASTING
-                && parent.track().span().first() + LASTING <= parent.mask().frame() + 1
+                && parent.track().span().first() + LASTING <= parent.frame() + 1
                 && Math.min(one, other) > BALANCED * Math.max(one, other)
                 && one < SHRUNK * Math.max((double) parent.pixels().area(), area(parent.track(), start - BRIEF, start));
     }
 
     private boolean isPair(Seen<Track> parent, Track child) {
         Track whole = parent.track();
-        int end = parent.mask().frame() + 1;
+        int end = parent.frame() + 1;
         List<Track> others = tracks.stream()
                 .filter(track -> track.id() != whole.id()
                         && track.span().first() < child.span().first())
@@ -220,26 +211,20 @@ final class Divisions {
         return (areas.length > 0 && own > PAIR * Median.of(areas))
                 || others.stream().anyMatch(track -> {
                     int gone = track.span().end();
-                    TrackMask last = track.masks().get(track.masks().size() - 1);
-                    if (gone > end - LASTING) {
-                        return gone <= end && track.masks().size() > 2 * LASTING && touch(last.mask(), parent.pixels());
-                    }
-                    return fate(track)
-                                    .filter(into -> into.track().id() == whole.id())
-                                    .isPresent()
-                            && area(whole, gone, gone + LASTING) > SWALLOWED * area(whole, gone - BRIEF, gone);
+                    return gone > end - LASTING
+                            ? gone <= end && track.masks().size() > 2 * LASTING && touch(last(track), parent.pixels())
+                            : endsIn(track, whole)
+                                    && area(whole, gone, gone + LASTING) > SWALLOWED * area(whole, gone - BRIEF, gone);
                 });
     }
 
     /** The median area of a track from one frame to before another; 0 if it is not seen there. */
     private static double area(Track track, int first, int end) {
-        double[] areas = IntStream.range(
-                        Math.max(first, track.span().first()),
-                        Math.min(end, track.span().end()))
-                .mapToDouble(frame -> (double) track.masks()
-                        .get(TrackMask.before(track.masks(), frame))
-                        .mask()
-                        .area())
+        List<TrackMask> own = track.masks();
+        FrameRange span = track.span();
+        double[] areas = IntStream.range(Math.max(first, span.first()), Math.min(end, span.end()))
+                .mapToObj(frame -> own.get(TrackMask.before(own, frame)).mask())
+                .mapToDouble(Rle::area)
                 .toArray();
         return areas.length == 0 ? 0 : Median.of(areas);
     }
@@ -250,18 +235,13 @@ final class Divisions {
         Map<Integer, Double> scores = new HashMap<>();
         int frames = tracks.stream().mapToInt(track -> track.span().end()).max().orElse(0);
         for (int frame = 0; frame < frames; frame++) {
-            Map<Integer, List<Seen<Track>>> parts = new TreeMap<>();
-            for (Seen<Track> seen : masks.at(frame)) {
-                parts.computeIfAbsent(number.applyAsInt(seen.track().id(), frame), any -> new ArrayList<>())
-                        .add(seen);
-            }
+            Map<Integer, List<Seen<Track>>> parts = masks.at(frame).stream()
+                    .collect(Collectors.groupingBy(
+                            seen -> number.applyAsInt(seen.track().id(), seen.frame())));
             parts.forEach((id, own) -> {
                 Seen<Track> first = own.get(0);
                 Rle mask = Rle.union(own.stream().map(Seen::pixels).toList());
-                sheet.add(
-                        id,
-                        first.track().named(),
-                        new TrackMask(first.mask().frame(), mask, first.mask().score()));
+                sheet.add(id, first.track().named(), first.mask().with(mask));
                 scores.putIfAbsent(id, first.track().score());
             });
             alive.run();

@@ -7,6 +7,8 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.BoxedMask;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Where optical flow leads through several frames. */
 public final class FlowPath {
@@ -35,8 +37,10 @@ public final class FlowPath {
     }
 
     /** The flow that leads through several frames, one after the other. */
-    static Optional<FlowField> chain(List<Optional<FlowField>> steps) {
-        return steps.stream().flatMap(Optional::stream).reduce((first, next) -> {
+    static Optional<FlowField> chain(List<Motion> steps, Function<FlowPair, Optional<FlowField>> direction) {
+        Stream<FlowField> fields =
+                steps.stream().map(Motion::flow).map(direction).flatMap(Optional::stream);
+        return fields.reduce((first, next) -> {
             BilinearSampler sampler = new BilinearSampler(next.width(), next.height());
             float[] sum = first.vectors().clone();
             for (int i = 0; i < sum.length; i += 2) {

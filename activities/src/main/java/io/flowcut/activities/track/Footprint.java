@@ -16,11 +16,7 @@ interface Footprint {
     /** How well an object of the same kind, found where this one is expected, fits it; in [0, 1]. */
     double likeness(Footprint found);
 
-    /**
-     * Tells a found object which one it continues.
-     *
-     * @param shared whether it was found in one mask with others
-     */
+    /** Tells a found object which one it continues, and whether it was found in one mask with others. */
     default void follow(Footprint expected, boolean shared) {}
 
     /** Cells that it covers; 0 once it has left the frame. */

@@ -6,7 +6,7 @@ import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
@@ -89,10 +89,8 @@ public final class IdentityAnchors {
             write(frame, sheet, continued);
             alive.run();
         }
-        List<Track> tracks = sheet.tracks().stream()
-                .map(track ->
-                        continued.contains(track.id()) ? track.scored(Math.min(track.score(), BEST_SCORE)) : track)
-                .toList();
+        List<Track> tracks = sheet.tracks();
+        tracks.replaceAll(one -> continued.contains(one.id()) ? one.scored(Math.min(one.score(), BEST_SCORE)) : one);
         return Lineage.carry(tracks, List.of(given, found));
     }
 
@@ -103,10 +101,9 @@ public final class IdentityAnchors {
     private void anchor(int frame) {
         List<Pair> pairs = new ArrayList<>();
         for (Seen<Track> one : givenMasks.at(frame)) {
-            foundMasks
-                    .at(frame)
-                    .forEach(
-                            other -> pairs.add(new Pair(one, other, one.pixels().iou(other.pixels()))));
+            for (Seen<Track> other : foundMasks.at(frame)) {
+                pairs.add(new Pair(one, other, one.pixels().iou(other.pixels())));
+            }
         }
         pairs.removeIf(pair -> pair.iou() < SAME);
         pairs.sort(Comparator.comparingDouble(Pair::iou).reversed());
@@ -191,17 +188,14 @@ public final class IdentityAnchors {
         for (Seen<Track> seen : others) {
             Rle rest = seen.pixels().without(exact);
             if (2 * rest.area() > seen.pixels().area()) {
-                Optional<Track> owner = Optional.ofNullable(
-                                owners.get(seen.index()).floorEntry(frame))
-                        .map(Map.Entry::getValue)
-                        .filter(object -> present.add(object.id()));
+                Map.Entry<Integer, Track> claimed = owners.get(seen.index()).floorEntry(frame);
+                Optional<Track> owner =
+                        Optional.ofNullable(claimed).map(Map.Entry::getValue).filter(one -> present.add(one.id()));
                 int id = owner.map(Track::id)
                         .orElseGet(() -> numbers.computeIfAbsent(seen.track().id(), any -> ++lastNumber));
                 continued.add(id);
-                sheet.add(
-                        id,
-                        owner.map(Track::named).orElse(seen.track().named()),
-                        new TrackMask(frame, rest, seen.mask().score()));
+                TrackClass named = owner.map(Track::named).orElse(seen.track().named());
+                sheet.add(id, named, seen.mask().with(rest));
             }
         }
     }

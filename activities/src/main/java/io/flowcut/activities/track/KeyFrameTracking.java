@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowField;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +44,7 @@ final class KeyFrameTracking {
     private final MatchingConfig config;
     private final MaskSpill spill;
     private final TrackBuilder builder;
-    private final boolean prompts;
-    private final boolean individuals;
+    private final TrackingRules rules;
 
     /** The objects whose identities the user gave, which need no matching. */
     private final TrackSheet given;
@@ -69,8 +70,7 @@ final class KeyFrameTracking {
         this.config = config;
         this.spill = spill;
         builder = new TrackBuilder(config, rules, spill);
-        prompts = rules.prompts();
-        individuals = rules.individuals();
+        this.rules = rules;
         given = new TrackSheet(spill);
     }
 
@@ -82,12 +82,9 @@ final class KeyFrameTracking {
     void add(Optional<FrameObjects> objects, Motion motion) {
         if (objects.isPresent()) {
             track();
-            List<Optional<FlowField>> steps =
-                    new ArrayList<>(List.of(motion.flow().backward()));
-            for (int i = since.size() - 1; i > 0; i--) {
-                steps.add(since.get(i).flow().backward());
-            }
-            back = FlowPath.chain(steps);
+            List<Motion> steps =
+                    Stream.concat(since.stream().skip(1), Stream.of(motion)).toList();
+            back = FlowPath.chain(Lists.reverse(steps), FlowPair::backward);
             waiting = objects.get();
             since.clear();
             keys.add(frames);
@@ -101,43 +98,39 @@ final class KeyFrameTracking {
         if (waiting != null) {
             Homography camera =
                     since.stream().map(Motion::camera).reduce(Homography.IDENTITY, (first, next) -> next.after(first));
-            Optional<FlowField> forward = FlowPath.chain(
-                    since.stream().map(motion -> motion.flow().forward()).toList());
             List<FrameObject> open = new ArrayList<>();
-            for (FrameObject object : prompts || individuals ? waiting.objects() : distinct(waiting.objects())) {
+            boolean detected = !rules.prompts() && !rules.individuals();
+            for (FrameObject object : detected ? distinct(waiting.objects()) : waiting.objects()) {
                 if (Identity.isGiven(object.identity())) {
-                    String name = object.category();
-                    given.add(
-                            Objects.requireNonNull(object.identity()).number(),
-                            name == null ? null : new TrackClass(name, null),
-                            new TrackMask(tracked, object.mask(), object.score()));
+                    int id = Objects.requireNonNull(object.identity()).number();
+                    TrackClass named = object.category() == null ? null : new TrackClass(object.category(), null);
+                    given.add(id, named, new TrackMask(tracked, object.mask(), object.score()));
                 } else {
                     open.add(object);
                 }
             }
-            builder.add(
-                    new FrameObjects(tracked++, waiting.width(), waiting.height(), open),
-                    new Motion(new FlowPair(forward, back), camera));
+            Motion motion = new Motion(new FlowPair(FlowPath.chain(since, FlowPair::forward), back), camera);
+            builder.add(new FrameObjects(tracked++, waiting.width(), waiting.height(), open), motion);
         }
     }
 
     /** Leaves out second detections of an object, and those of a part or a group of objects. */
     private static List<FrameObject> distinct(List<FrameObject> objects) {
+        List<FrameObject> bestFirst = new ArrayList<>(objects);
+        bestFirst.sort(Comparator.comparingDouble(FrameObject::score).reversed());
         List<FrameObject> kept = new ArrayList<>();
-        objects.stream()
-                .sorted(Comparator.comparingDouble(FrameObject::score).reversed())
-                .forEachOrdered(one -> {
-                    long covered = 0;
-                    for (FrameObject better : kept) {
-                        if (Objects.equals(one.category(), better.category())
-                                || one.mask().iou(better.mask()) > SAME_OBJECT) {
-                            covered += Rle.intersection(one.mask(), better.mask());
-                        }
-                    }
-                    if (covered < COVERED * one.mask().area()) {
-                        kept.add(one);
-                    }
-                });
+        for (FrameObject one : bestFirst) {
+            long covered = 0;
+            for (FrameObject better : kept) {
+                if (Objects.equals(one.category(), better.category())
+                        || one.mask().iou(better.mask()) > SAME_OBJECT) {
+                    covered += Rle.intersection(one.mask(), better.mask());
+                }
+            }
+            if (covered < COVERED * one.mask().area()) {
+                kept.add(one);
+            }
+        }
         return kept;
     }
 
@@ -155,13 +148,13 @@ final class KeyFrameTracking {
             DoubleSummaryStatistics scores =
                     track.masks().stream().mapToDouble(TrackMask::score).summaryStatistics();
             // Over all frames, most false objects would be confident once.
-            if (prompts || (individuals ? scores.getAverage() : scores.getMax()) >= CONFIDENT) {
+            if (rules.prompts() || (rules.individuals() ? scores.getAverage() : scores.getMax()) >= CONFIDENT) {
                 tracks.add(track.numbered(++last));
             }
         }
         // Prompts say themselves where an object is hidden.
-        return new MaskInterpolation(keys.build().toArray(), partial, frames, prompts ? 1 : config.maxGap(), spill)
-                .process(tracks, motions);
+        int maxGap = rules.prompts() ? 1 : config.maxGap();
+        return new MaskInterpolation(keys.build().toArray(), partial, frames, maxGap).process(tracks, motions, spill);
     }
 
     boolean isGiven(Track track) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.activities.flow.BilinearSampler;
+import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
@@ -9,6 +10,7 @@ import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -37,12 +39,9 @@ final class MaskBlend {
         height = from.height();
     }
 
-    BoxedMask from() {
-        return from.mask;
-    }
-
-    BoxedMask to() {
-        return to.mask;
+    /** Where the flow leads the first mask, or back from the second one, as {@link FlowPath#of} has it. */
+    double[][] path(List<Motion> motion, boolean forward) {
+        return FlowPath.of(forward ? from.mask : to.mask, motion, width, forward);
     }
 
     /**
@@ -51,8 +50,8 @@ final class MaskBlend {
      * @param flow from this frame back to the first mask and forward to the second, as far as it is known
      */
     Rle at(double share, double[] offset, FlowPair flow) {
-        Box box = from.mask.box().towards(to.mask.box(), share).moved((int) Math.round(offset[0]), (int)
-                Math.round(offset[1]));
+        Box straight = from.mask.box().towards(to.mask.box(), share);
+        Box box = straight.moved((int) Math.round(offset[0]), (int) Math.round(offset[1]));
         Optional<Warp> back = flow.backward().map(Warp::new);
         Optional<Warp> forward = flow.forward().map(Warp::new);
         boolean warps = back.isPresent()
@@ -66,10 +65,9 @@ final class MaskBlend {
                 float down = (y - box.top() + 0.5f) / box.height();
                 double distance = (1 - share) * from.inBox(across, down) + share * to.inBox(across, down);
                 if (warps) {
-                    distance += WARPED
-                            * ((1 - share) * back.get().read(from, x, y)
-                                    + share * forward.get().read(to, x, y)
-                                    - distance);
+                    double warped = (1 - share) * back.get().read(from, x, y)
+                            + share * forward.get().read(to, x, y);
+                    distance += WARPED * (warped - distance);
                 }
                 int run = Math.min(reach.right() - x, 1 + (int) (Math.abs(distance) / STEEPEST));
                 Arrays.fill(inside.pixels(), i, i + run, (byte) (distance > 0 ? 1 : 0));

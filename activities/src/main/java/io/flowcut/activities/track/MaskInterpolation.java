@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.BoxedMask;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -30,16 +30,14 @@ import java.util.stream.Stream;
  * </ul>
  *
  * Where masks overlap, the smaller one is in front: it is a rider, a bag, or the visible part of someone behind.
+ *
+ * @param keys the key frames, ascending
+ * @param partial the indices of those that do not count as a step, since only some objects were looked for
+ * @param maxGap the longest step from key frame to key frame that is filled
  */
-final class MaskInterpolation {
+record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
     /** Share of a mask that must remain beside those in front of it. */
     private static final double LEAST_VISIBLE = 0.3;
-
-    private final int[] keys;
-    private final BitSet partial;
-    private final int frames;
-    private final int maxGap;
-    private final MaskSpill spill;
 
     /** A track, and the masks that it has got so far. */
     private record Filling(Track track, MaskSpill.Builder masks) {}
@@ -48,23 +46,10 @@ final class MaskInterpolation {
     private record Claim(Filling owner, Rle mask, double score, boolean missed) {}
 
     /**
-     * @param keys the key frames, ascending
-     * @param partial the indices of those that do not count as a step, since only some objects were looked for
-     * @param maxGap the longest step from key frame to key frame that is filled
-     */
-    MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap, MaskSpill spill) {
-        this.keys = keys;
-        this.partial = partial;
-        this.frames = frames;
-        this.maxGap = maxGap;
-        this.spill = spill;
-    }
-
-    /**
      * @param tracks whose frames are indices of key frames
      * @param motions is asked once for each frame of the shot, in order
      */
-    List<Track> process(List<Track> tracks, Supplier<Motion> motions) {
+    List<Track> process(List<Track> tracks, Supplier<Motion> motions, MaskSpill spill) {
         List<Filling> all = tracks.stream()
                 .map(track -> new Filling(track, spill.builder()))
                 .toList();
@@ -88,22 +73,18 @@ final class MaskInterpolation {
         }
         List<Track> filled = new ArrayList<>();
         for (Filling one : all) {
+            Track track = one.track();
             List<TrackMask> masks = one.masks().build();
             if (!masks.isEmpty()) {
-                filled.add(new Track(
-                        one.track().id(),
-                        one.track().score(),
-                        masks,
-                        one.track().named()));
+                filled.add(new Track(track.id(), track.score(), masks, track.named()));
             }
         }
         return filled;
     }
 
     private int steps(TrackMask before, TrackMask after) {
-        return after.frame()
-                - before.frame()
-                - partial.get(before.frame() + 1, after.frame()).cardinality();
+        int uncounted = partial.get(before.frame() + 1, after.frame()).cardinality();
+        return after.frame() - before.frame() - uncounted;
     }
 
     /** The frame at which an interval begins. One lies before the first key frame, and the last one ends with the shot. */
@@ -169,12 +150,8 @@ final class MaskInterpolation {
 
         private FlowPair chained(int step) {
             return new FlowPair(
-                    FlowPath.chain(IntStream.range(step, length)
-                            .mapToObj(i -> motion.get(i).flow().forward())
-                            .toList()),
-                    FlowPath.chain(IntStream.range(0, step)
-                            .mapToObj(i -> motion.get(step - i).flow().backward())
-                            .toList()));
+                    FlowPath.chain(motion.subList(step, length), FlowPair::forward),
+                    FlowPath.chain(Lists.reverse(motion.subList(1, step + 1)), FlowPair::backward));
         }
 
         private void blend(Filling owner, TrackMask before, TrackMask after) {
@@ -185,25 +162,22 @@ final class MaskInterpolation {
             if (firstBlended == length) {
                 return;
             }
-            int width = before.mask().width();
             MaskBlend blend = new MaskBlend(before.mask(), after.mask());
             boolean straight = after.frame() - before.frame() > 1;
 
-            double[][] forward = straight ? new double[length + 1][2] : FlowPath.of(blend.from(), motion, width, true);
-            double[][] backward = straight ? forward : FlowPath.of(blend.to(), motion, width, false);
+            double[][] forward = straight ? new double[length + 1][2] : blend.path(motion, true);
+            double[][] backward = straight ? forward : blend.path(motion, false);
 
+            double score = Math.min(before.score(), after.score());
+            int from = keys[before.frame()];
             for (int step = firstBlended; step < length; step++) {
-                double share =
-                        (double) (first + step - keys[before.frame()]) / (keys[after.frame()] - keys[before.frame()]);
-
+                double share = (double) (first + step - from) / (keys[after.frame()] - from);
                 double[] offset = {
                     (1 - share) * forward[step][0] + share * backward[step][0],
                     (1 - share) * forward[step][1] + share * backward[step][1]
                 };
-                Rle mask = blend.at(
-                        share, offset, straight ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained));
-                claims.get(step)
-                        .add(new Claim(owner, mask, Math.min(before.score(), after.score()), steps(before, after) > 1));
+                FlowPair flow = straight ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained);
+                claims.get(step).add(new Claim(owner, blend.at(share, offset, flow), score, steps(before, after) > 1));
             }
         }
     }

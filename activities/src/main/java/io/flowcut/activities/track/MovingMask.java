@@ -34,7 +34,7 @@ final class MovingMask implements Footprint {
 
     private final FrameObject object;
     private final BoxedMask mask;
-    private final double[] place;
+    private final double[] place = new double[2];
 
     /** Cells of the flow for each pixel. */
     private final double scale;
@@ -51,16 +51,13 @@ final class MovingMask implements Footprint {
         this.object = object;
         mask = BoxedMask.of(object.mask());
         scale = (double) columns / object.mask().width();
-        double[] sums = new double[2];
         int width = object.mask().width();
         object.mask().forEachPixel(pixel -> {
             int row = pixel / width;
-            sums[0] += pixel % width;
-            sums[1] += row;
+            place[0] += pixel % width;
+            place[1] += row;
         });
-        place = new double[] {
-            sums[0] / object.mask().area(), sums[1] / object.mask().area()
-        };
+        Arrays.setAll(place, i -> place[i] / object.mask().area());
     }
 
     /** Changes this one. */
@@ -92,11 +89,9 @@ final class MovingMask implements Footprint {
         double areas = Math.min(pixels(), other.pixels()) / Math.max(pixels(), other.pixels());
         double similarity =
                 Objects.requireNonNull(object.embedding()).similarity(Objects.requireNonNull(other.object.embedding()));
-        return (overlap + Math.sqrt(areas) / (1 + distance * distance))
-                / 2
-                * similarity
-                * (Objects.equals(object.category(), other.object.category()) ? 1 : OTHER_CLASS)
-                * Math.pow(MISSED, frames - 1);
+        double fit = (overlap + Math.sqrt(areas) / (1 + distance * distance)) / 2;
+        double sameClass = Objects.equals(object.category(), other.object.category()) ? 1 : OTHER_CLASS;
+        return fit * similarity * sameClass * Math.pow(MISSED, frames - 1);
     }
 
     /** Long objects move further than their area suggests. */

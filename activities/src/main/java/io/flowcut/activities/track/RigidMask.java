@@ -13,8 +13,11 @@ import java.util.stream.DoubleStream;
 /**
  * A detection that moves as a whole. It keeps its own pixels, since an object may be smaller than a cell of the flow. Key frames are far apart,
  * so flow is followed in both directions of time, and the appearance decides among neighbours.
+ *
+ * @param earlier where it was expected one frame earlier
+ * @param scale cells of the flow for each pixel
  */
-final class RigidMask implements Footprint {
+record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale) implements Footprint {
     /** Higher, it separates neighbours better, and loses objects whose light changes. */
     private static final double APPEARANCE_POWER = 3;
 
@@ -29,22 +32,6 @@ final class RigidMask implements Footprint {
 
     /** Places in a box at which the flow is read. */
     private static final double SAMPLES = 256;
-
-    private final FrameObject object;
-    private final BoxedMask mask;
-
-    /** Where it was expected one frame earlier. */
-    private final BoxedMask earlier;
-
-    /** Cells of the flow for each pixel. */
-    private final double scale;
-
-    private RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale) {
-        this.object = object;
-        this.mask = mask;
-        this.earlier = earlier;
-        this.scale = scale;
-    }
 
     /** @param back flow to the frame before */
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
@@ -26,66 +27,46 @@ public final class SegmentBuilder {
     private final Consumer<Segment> sink;
     private final MaskMatcher matcher;
 
-    /** Whether the masks are those of finished tracks. Others are matched as in the paper, on which workers of all releases agree. */
-    private final boolean tracked;
     /** The last frames, the latest first. */
     private final Deque<FrameObjects> window = new ArrayDeque<>();
 
-    /**
-     * @param sink receives the segments, ordered by their last frame
-     */
+    /** @param sink receives the segments, ordered by their last frame */
     public SegmentBuilder(MatchingConfig config, Consumer<Segment> sink) {
-        this(config, sink, false);
-    }
-
-    private SegmentBuilder(MatchingConfig config, Consumer<Segment> sink, boolean tracked) {
-        this.tracked = tracked;
         this.maxGap = config.maxGap();
         this.sink = sink;
         matcher = new MaskMatcher(config.minIou());
     }
 
-    /**
-     * Builds the segments of tracks; only the frames of the view are in one.
-     *
-     * @param shots the first frame of each shot
-     * @return masks over all frames
-     */
-    public static int build(
+    /** Builds the segments of tracks, within the shots that begin at some frames. Only the frames of the view are in one. */
+    public static void build(
             VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(view.renumbered(segment)), true);
+        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(view.renumbered(segment)));
         MasksByFrame<Track> masks = new MasksByFrame<>(video.tracks(), Track::masks);
         Set<Integer> cuts = new HashSet<>(shots);
         for (int distinct = 0; distinct < view.frames(); distinct++) {
             if (cuts.contains(view.start(distinct))) {
                 builder.cut();
             }
-            List<FrameObject> inFrame = ofTracks(masks, view.place(distinct));
-            builder.add(new FrameObjects(distinct, video.width(), video.height(), inFrame));
+            List<FrameObject> objects = new ArrayList<>();
+            for (MasksByFrame.Seen<Track> seen : masks.at(view.place(distinct))) {
+                Track track = seen.track();
+                Identity identity = new Identity(0, track.id(), true);
+                objects.add(new FrameObject(seen.pixels(), track.score()).with(identity, track.className(), null));
+            }
+            builder.pair(new FrameObjects(distinct, video.width(), video.height(), objects));
         }
-        return video.tracks().stream().mapToInt(track -> track.masks().size()).sum();
     }
 
-    /** The masks that tracks have in a frame, each with the identity, the score and the class of its track. */
-    private static List<FrameObject> ofTracks(MasksByFrame<Track> masks, int frame) {
-        return masks.at(frame).stream()
-                .map(seen -> new FrameObject(seen.mask().mask(), seen.track().score())
-                        .with(
-                                new Identity(0, seen.track().id(), true),
-                                seen.track().className(),
-                                null))
-                .toList();
-    }
-
-    /**
-     * Takes the next frame of the video.
-     *
-     * @param masks frames must come in order without holes
-     */
+    /** Takes the next frame of the video. Identities do not count here: masks are matched as in the paper, on which workers of all releases agree. */
     public void add(FrameObjects masks) {
         if (!window.isEmpty() && window.getFirst().frame() + 1 != masks.frame()) {
             throw new IllegalArgumentException("frame " + masks.frame() + " is not the next one");
         }
+        List<FrameObject> anonymous = ComputedList.of(masks.objects(), one -> one.with(null, one.category(), null));
+        pair(new FrameObjects(masks.frame(), masks.width(), masks.height(), anonymous));
+    }
+
+    private void pair(FrameObjects masks) {
         for (FrameObjects earlier : window) {
             List<Segment.SegmentObject> objects = objects(earlier.objects(), masks.objects());
             if (!objects.isEmpty()) {
@@ -104,9 +85,7 @@ public final class SegmentBuilder {
     }
 
     private List<Segment.SegmentObject> objects(List<FrameObject> earlier, List<FrameObject> later) {
-        int[] partners = tracked
-                ? matcher.matchObjects(earlier, later)
-                : matcher.match(MaskMatcher.masks(earlier), MaskMatcher.masks(later));
+        int[] partners = matcher.match(earlier, later);
         List<Segment.SegmentObject> objects = new ArrayList<>();
         for (int i = 0; i < partners.length; i++) {
             if (partners[i] != MaskMatcher.NONE) {

@@ -35,7 +35,7 @@ final class ShotTracking implements AutoCloseable {
     /** Follows behind, for the frames between key frames. */
     private final VideoMotion motionsAgain;
 
-    private final SegmentBuilder segments;
+    private final FrameObjectsCodec codec = new FrameObjectsCodec();
     private final List<Track> found = new ArrayList<>();
 
     /** The tracks of each shot in which objects may divide, under the numbers that their parents refer to. */
@@ -47,7 +47,6 @@ final class ShotTracking implements AutoCloseable {
     /**
      * @param records the masks of the view's frames; closed with this
      * @param motions opens the motion of these frames
-     * @param sink receives the segments of masks that are given for all frames, in frames and pixels of the whole video
      */
     ShotTracking(
             View view,
@@ -55,8 +54,7 @@ final class ShotTracking implements AutoCloseable {
             TrackingRules rules,
             MaskSpill spill,
             ChunkedRecords records,
-            Supplier<VideoMotion> motions,
-            Consumer<Segment> sink) {
+            Supplier<VideoMotion> motions) {
         this.view = view;
         this.config = config;
         this.rules = rules;
@@ -65,24 +63,22 @@ final class ShotTracking implements AutoCloseable {
         this.motions = motions.get();
         motionsAgain = motions.get();
         given = new TrackSheet(spill);
-        segments = new SegmentBuilder(config, segment -> sink.accept(view.inWhole(segment)));
     }
 
-    /** Takes the next shot. */
-    void process(FrameRange shot, StepProgress progress) {
-        segments.cut();
-        if (rules.keyFrames()) {
-            fromKeyFrames(shot, progress);
-        } else {
-            List<Track> tracks = rules.input() == TrackingRules.Input.IDENTIFIED
-                    ? byIdentity(shot, progress)
-                    : fromAllFrames(shot, progress);
-            tracks.forEach(track -> view.inWhole(track, shot.first(), spill).ifPresent(found::add));
+    /**
+     * The tracks of all shots, in frames and pixels of the whole video. The best gets the lowest number that the user has not given.
+     *
+     * @param sink receives the segments of masks that are given for all frames, likewise
+     */
+    List<Track> process(List<Integer> shots, Consumer<Segment> sink, StepProgress progress) {
+        for (int i = 0; i < shots.size(); i++) {
+            FrameRange shot = new FrameRange(shots.get(i), i + 1 < shots.size() ? shots.get(i + 1) : view.frames());
+            switch (rules.input()) {
+                case EVERY_FRAME -> found.addAll(inWhole(fromAllFrames(shot, sink, progress), shot));
+                case IDENTIFIED -> found.addAll(inWhole(byIdentity(shot, progress), shot));
+                case KEY_FRAMES, PROMPTS, INDIVIDUALS -> fromKeyFrames(shot, progress);
+            }
         }
-    }
-
-    /** The tracks of all shots, in frames and pixels of the whole video. The best gets the lowest number that the user has not given. */
-    List<Track> finish() {
         List<Track> tracks = new ArrayList<>(given.tracks());
         int id = 0;
         for (Track track : TrackBuilder.ranked(found)) {
@@ -95,8 +91,14 @@ final class ShotTracking implements AutoCloseable {
         return families.isEmpty() ? tracks : Lineage.carry(tracks, families);
     }
 
-    private List<Track> fromAllFrames(FrameRange shot, StepProgress progress) {
-        FrameObjectsCodec codec = new FrameObjectsCodec();
+    private List<Track> inWhole(List<Track> tracks, FrameRange shot) {
+        return tracks.stream()
+                .flatMap(track -> view.inWhole(track, shot.first(), spill).stream())
+                .toList();
+    }
+
+    private List<Track> fromAllFrames(FrameRange shot, Consumer<Segment> sink, StepProgress progress) {
+        SegmentBuilder segments = new SegmentBuilder(config, segment -> sink.accept(view.inWhole(segment)));
         TrackBuilder builder = new TrackBuilder(config, rules, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             FrameObjects frame = usable(codec.decode(records.next()));
@@ -111,7 +113,6 @@ final class ShotTracking implements AutoCloseable {
     }
 
     private List<Track> byIdentity(FrameRange shot, StepProgress progress) {
-        FrameObjectsCodec codec = new FrameObjectsCodec();
         TrackSheet sheet = new TrackSheet(spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             for (FrameObject object : usable(codec.decode(records.next())).objects()) {
@@ -127,10 +128,10 @@ final class ShotTracking implements AutoCloseable {
     }
 
     private void fromKeyFrames(FrameRange shot, StepProgress progress) {
-        KeyFrameCodec codec = new KeyFrameCodec();
+        KeyFrameCodec keyFrames = new KeyFrameCodec();
         KeyFrameTracking tracking = new KeyFrameTracking(config, rules, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
-            tracking.add(codec.decode(records.next()).map(this::usable), motions.next());
+            tracking.add(keyFrames.decode(records.next()).map(this::usable), motions.next());
             progress.finished(t + 1);
         }
         StepProgress filled = progress.tally("frames filled");
@@ -140,21 +141,17 @@ final class ShotTracking implements AutoCloseable {
         });
 
         if (rules.individuals()) {
-            List<Track> related = Divisions.process(tracks, spill, () -> filled.finished(0)).stream()
-                    .flatMap(track -> view.inWhole(track, shot.first(), spill).stream())
-                    .toList();
+            List<Track> related = inWhole(Divisions.process(tracks, spill, () -> filled.finished(0)), shot);
             found.addAll(related);
             families.add(related);
             return;
         }
-        for (Track track : tracks) {
-            view.inWhole(track, shot.first(), spill).ifPresent(whole -> {
-                if (tracking.isGiven(track)) {
-                    whole.masks().forEach(mask -> given.add(whole.id(), whole.named(), mask));
-                } else {
-                    found.add(whole);
-                }
-            });
+        for (Track track : inWhole(tracks, shot)) {
+            if (tracking.isGiven(track)) {
+                track.masks().forEach(mask -> given.add(track.id(), track.named(), mask));
+            } else {
+                found.add(track);
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 package io.flowcut.activities.track;
 
-import com.google.common.collect.Maps;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowField;
@@ -11,7 +11,6 @@ import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.track.Tracklet.Sighting;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +24,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * One identity per object across a shot.
@@ -59,8 +59,6 @@ public final class TrackBuilder {
     private final MaskSpill spill;
     private final List<Track> tracks = new ArrayList<>();
     private final MatchingConfig config;
-    private final int power;
-    private final boolean joinsParts;
     private final TrackingRules rules;
     private final List<Tracklet> tracklets = new ArrayList<>();
     /** The tracklets that go on, with where they are, or are expected. */
@@ -73,6 +71,9 @@ public final class TrackBuilder {
     /** The flow from the last frame to the next one. */
     private Optional<FlowField> forward = Optional.empty();
 
+    /** An object of the present frame, and whether it was found in one mask with others. */
+    private record Found(FrameObject object, Footprint cells, boolean shared) {}
+
     /**
      * @param config masks of a score that is too low for it are left out by the caller
      * @param spill takes the masks of the tracks
@@ -80,8 +81,6 @@ public final class TrackBuilder {
     public TrackBuilder(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
         this.spill = spill;
         this.config = config;
-        joinsParts = rules.joinsParts() && config.relinkGap() > 0;
-        power = rules.scorePower();
         this.rules = rules;
     }
 
@@ -101,46 +100,45 @@ public final class TrackBuilder {
         Optional<FlowField> grid = back.or(motion.flow()::forward);
         live.replaceAll((tracklet, mask) -> mask.carry(forward, back));
         forward = motion.flow().forward();
-        live.entrySet()
-                .removeIf(one ->
-                        one.getValue().area() == 0 || frames - one.getKey().last() > config.maxGap());
+        live.values().removeIf(expected -> expected.area() == 0);
+        live.keySet().removeIf(tracklet -> frames - tracklet.last() > config.maxGap());
 
         int columns = grid.map(FlowField::width)
                 .orElseGet(() -> CoarseFlow.cells(masks.width(), masks.width(), masks.height()));
         int rows = grid.map(FlowField::height)
                 .orElseGet(() -> CoarseFlow.cells(masks.height(), masks.width(), masks.height()));
-        List<FrameObject> found = new ArrayList<>();
-        List<Footprint> cells = new ArrayList<>();
+        List<Found> found = new ArrayList<>();
         for (FrameObject mask : masks.objects()) {
-            Footprint one = rules.individuals()
-                    ? new MovingMask(mask, columns)
-                    : rules.keyFrames() ? RigidMask.of(mask, columns, back) : GridMask.of(mask.mask(), columns, rows);
-            if (one.area() > 0) {
-                found.add(mask);
-                cells.add(one);
+            Footprint cells = switch (rules.input()) {
+                case INDIVIDUALS -> new MovingMask(mask, columns);
+                case KEY_FRAMES, PROMPTS -> RigidMask.of(mask, columns, back);
+                case EVERY_FRAME, IDENTIFIED -> GridMask.of(mask.mask(), columns, rows);
+            };
+            if (cells.area() > 0) {
+                found.add(new Found(mask, cells, false));
             }
         }
-        Map<Integer, Tracklet> owners = owners(found, cells);
-        Set<Integer> shared = rules.individuals() ? divideMerged(found, cells, owners, columns) : Set.of();
+        Map<Integer, Tracklet> owners = owners(found);
+        if (rules.individuals()) {
+            divideMerged(found, owners, columns);
+        }
         for (int i = 0; i < found.size(); i++) {
+            Found one = found.get(i);
             Tracklet owner = owners.get(i);
             if (owner == null) {
-                owner = new Tracklet();
+                owner = new Tracklet(spill);
                 tracklets.add(owner);
             }
-            Identity identity = found.get(i).identity();
-            if (identity != null) {
-                identified.put(identity, owner);
-                owner.identify(identity);
+            if (one.object().identity() != null) {
+                identified.put(one.object().identity(), owner);
             }
-            Footprint expected = live.get(owner);
-            double stability = expected != null ? expected.likeness(cells.get(i)) : frames == 0 ? 1 : 0;
+            Footprint expected = live.put(owner, one.cells());
+            double stability = frames == 0 ? 1 : 0;
             if (expected != null) {
-                cells.get(i).follow(expected, shared.contains(i));
+                stability = expected.likeness(one.cells());
+                one.cells().follow(expected, one.shared());
             }
-            owner.see(Sighting.of(frames, found.get(i), cells.get(i), stability));
-            owner.vote(found.get(i));
-            live.put(owner, cells.get(i));
+            owner.see(frames, one.object(), one.cells(), stability);
         }
         frames++;
         int reach = WATCHED + config.relinkGap() + config.maxGap() + COMPARED;
@@ -150,58 +148,47 @@ public final class TrackBuilder {
         }
     }
 
-    /** Divides each mask in which lost individuals hide among them and its owner. The parts are added to the arguments, and their indices returned. */
-    private Set<Integer> divideMerged(
-            List<FrameObject> found, List<Footprint> cells, Map<Integer, Tracklet> owners, int columns) {
-        Map<Tracklet, MovingMask> expected = Maps.transformValues(live, MovingMask.class::cast);
+    /** Divides each mask in which lost individuals hide among them and its owner. The parts are added to the arguments. */
+    private void divideMerged(List<Found> found, Map<Integer, Tracklet> owners, int columns) {
+        Function<Tracklet, MovingMask> expected = one -> (MovingMask) Objects.requireNonNull(live.get(one));
         List<Tracklet> lost = new ArrayList<>(live.keySet());
         lost.removeAll(new HashSet<>(owners.values()));
-        Set<Integer> shared = new HashSet<>();
         new TreeMap<>(owners).forEach((index, owner) -> {
-            FrameObject whole = found.get(index);
+            FrameObject whole = found.get(index).object();
+            MovingMask first = expected.apply(owner);
             List<Tracklet> inside = new ArrayList<>(List.of(owner));
-            MovingMask first = Objects.requireNonNull(expected.get(owner));
             lost.stream()
-                    .filter(one -> Objects.requireNonNull(expected.get(one)).hidesIn(whole.mask(), first))
+                    .filter(one -> expected.apply(one).hidesIn(whole.mask(), first))
                     .forEach(inside::add);
-            List<Rle> parts = inside.size() < 2
-                    ? List.of()
-                    : TrackCombination.divide(
-                            whole.mask(),
-                            inside.stream()
-                                    .map(expected::get)
-                                    .map(MovingMask::expected)
-                                    .toList());
+            List<Rle> places =
+                    ComputedList.of(inside, one -> expected.apply(one).expected());
+            List<Rle> parts = inside.size() < 2 ? List.of() : TrackCombination.divide(whole.mask(), places);
             if (parts.stream().anyMatch(part -> part.area() == 0)) {
                 return;
             }
             for (int i = 0; i < parts.size(); i++) {
                 FrameObject part = new FrameObject(parts.get(i), MERGED * whole.score())
                         .with(null, whole.category(), whole.embedding());
-                int at = i == 0 ? index : found.size();
-                if (i > 0) {
-                    found.add(part);
-                    cells.add(first);
+                Found shared = new Found(part, new MovingMask(part, columns), true);
+                if (i == 0) {
+                    found.set(index, shared);
+                } else {
+                    owners.put(found.size(), inside.get(i));
+                    found.add(shared);
+                    lost.remove(inside.get(i));
                 }
-                found.set(at, part);
-                cells.set(at, new MovingMask(part, columns));
-                owners.put(at, inside.get(i));
-                lost.remove(inside.get(i));
-                shared.add(at);
             }
         });
-        return shared;
     }
 
     /** Joins what belongs together among the tracklets that began before a frame. */
     private void link(int before) {
-        Map<Boolean, List<Tracklet>> began =
-                tracklets.stream().collect(Collectors.partitioningBy(one -> one.first() < before));
-        List<Tracklet> linked = new TrackletLinker(config, frame -> Objects.requireNonNull(camera.get(frame)))
-                .link(Objects.requireNonNull(began.get(true)));
-        tracklets.clear();
-        tracklets.addAll(joinsParts ? joinParts(linked) : linked);
-        tracklets.addAll(began.get(false));
+        List<Tracklet> watched =
+                tracklets.stream().filter(one -> one.first() < before).toList();
+        tracklets.removeIf(one -> one.first() < before);
+        IntFunction<Homography> motion = frame -> Objects.requireNonNull(camera.get(frame));
+        List<Tracklet> linked = new TrackletLinker(config.relinkGap(), motion).link(watched);
+        tracklets.addAll(0, rules.joinsParts() && config.relinkGap() > 0 ? joinParts(linked) : linked);
         identified.replaceAll((identity, tracklet) -> tracklet.current());
         Map<Tracklet, Footprint> expected = new LinkedHashMap<>(live);
         live.clear();
@@ -211,13 +198,13 @@ public final class TrackBuilder {
     private void settle(int before) {
         for (Tracklet one : tracklets) {
             if (one.last() >= before) {
-                one.settle(before, spill);
+                one.settle(before);
                 continue;
             }
             // A shot that goes on asks for no fewer frames.
-            double score = one.score(power);
+            double score = one.score(rules.scorePower());
             if (one.seen() >= fewestFrames() && score >= config.minTrackScore()) {
-                tracks.add(new Track(tracks.size() + 1, score, one.masks(spill), one.named()));
+                tracks.add(new Track(tracks.size() + 1, score, one.masks(), one.named()));
             }
             one.sightings().clear();
         }
@@ -231,10 +218,10 @@ public final class TrackBuilder {
     }
 
     /** By mask the tracklet that goes on with it, as far as there is one. */
-    private Map<Integer, Tracklet> owners(List<FrameObject> found, List<Footprint> masks) {
+    private Map<Integer, Tracklet> owners(List<Found> found) {
         Map<Integer, Tracklet> owners = new HashMap<>();
         for (int j = 0; j < found.size(); j++) {
-            Tracklet known = identified.get(found.get(j).identity());
+            Tracklet known = identified.get(found.get(j).object().identity());
             if (known != null) {
                 owners.put(j, known);
             }
@@ -242,13 +229,13 @@ public final class TrackBuilder {
         List<Tracklet> open = List.copyOf(live.keySet());
         List<Footprint> expected = List.copyOf(live.values());
         Set<Tracklet> taken = new HashSet<>(owners.values());
-        double[][] cost = new double[open.size()][masks.size()];
+        double[][] cost = new double[open.size()][found.size()];
         for (int i = 0; i < cost.length; i++) {
             for (int j = 0; j < cost[i].length; j++) {
                 boolean free = !owners.containsKey(j)
                         && !taken.contains(open.get(i))
-                        && open.get(i).mayBe(found.get(j).identity());
-                cost[i][j] = free ? 1 - expected.get(i).likeness(masks.get(j)) : 1;
+                        && open.get(i).mayBe(found.get(j).object().identity());
+                cost[i][j] = free ? 1 - expected.get(i).likeness(found.get(j).cells()) : 1;
             }
         }
         int[] partners = HungarianAssignment.solve(cost);
@@ -264,19 +251,18 @@ public final class TrackBuilder {
     public List<Track> finish() {
         link(frames);
         settle(frames);
-        return ranked(tracks.stream()
-                .filter(track -> track.masks().size() >= fewestFrames())
-                .toList());
+        tracks.removeIf(track -> track.masks().size() < fewestFrames());
+        return ranked(tracks);
     }
 
     /** Numbers tracks from the best one on. */
     static List<Track> ranked(List<Track> tracks) {
-        List<Track> numbered = new ArrayList<>(tracks.size());
-        tracks.stream()
-                .sorted(Comparator.comparingDouble(Track::score).reversed())
-                .forEachOrdered(track ->
-                        numbered.add(new Track(numbered.size() + 1, track.score(), track.masks(), track.named())));
-        return numbered;
+        List<Track> bestFirst = new ArrayList<>(tracks);
+        bestFirst.sort(Comparator.comparingDouble(Track::score).reversed());
+        for (int i = 0; i < bestFirst.size(); i++) {
+            bestFirst.set(i, bestFirst.get(i).numbered(i + 1));
+        }
+        return bestFirst;
     }
 
     /** Joins the tracklets that are parts of one object, the longest first. */

@@ -5,6 +5,7 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -64,8 +66,8 @@ public final class TrackCombination {
         private long strong;
     }
 
-    /** @param members the strong tracks that it is divided among; none for one that is added */
-    private record Use(int id, List<Integer> members, boolean inFront) {}
+    /** @param owners the strong tracks that it is divided among, or its own new number */
+    private record Use(List<Integer> owners, boolean inFront) {}
 
     public TrackCombination(List<Track> strong, List<Track> weak, Masks preferred) {
         this.strong = strong;
@@ -88,32 +90,32 @@ public final class TrackCombination {
         Map<Integer, Use> uses = new HashMap<>();
         for (int i = 0; i < weak.size(); i++) {
             Track track = weak.get(i);
-            Optional<Use> use = use(track, overlaps.get(i), last + 1);
-            if (use.isPresent() && use.get().members().isEmpty()) {
+            boolean inFront = preferred == Masks.WEAK && track.score() >= SURE;
+            List<Integer> members = members(overlaps.get(i));
+            if (members.isEmpty() && isUncovered(track, overlaps.get(i))) {
                 origins.put(++last, track);
+                uses.put(track.id(), new Use(List.of(last), inFront));
+            } else if (!members.isEmpty() && preferred != Masks.FIXED) {
+                uses.put(track.id(), new Use(members, inFront));
+                if (inFront) {
+                    members.forEach(id -> origins.computeIfPresent(
+                            id, (same, own) -> own.scored(Math.max(own.score(), track.score()))));
+                }
             }
-            use.ifPresent(one -> uses.put(track.id(), one));
-            use.filter(Use::inFront)
-                    .ifPresent(one -> one.members()
-                            .forEach(member -> origins.computeIfPresent(
-                                    member, (id, own) -> own.scored(Math.max(own.score(), track.score())))));
         }
+        IntFunction<Track> origin = id -> Objects.requireNonNull(origins.get(id));
         TrackSheet sheet = new TrackSheet(spill);
         for (int frame = 0; frame < frames; frame++) {
             Map<Integer, TrackMask> masks = new TreeMap<>();
             strongMasks.at(frame).forEach(seen -> masks.put(seen.track().id(), seen.mask()));
-            weakMasks
-                    .at(frame)
-                    .forEach(seen -> Optional.ofNullable(uses.get(seen.track().id()))
-                            .ifPresent(use -> apply(use, seen.mask(), masks)));
-            masks.forEach((id, mask) ->
-                    sheet.add(id, Objects.requireNonNull(origins.get(id)).named(), mask));
+            for (Seen<Track> seen : weakMasks.at(frame)) {
+                Optional.ofNullable(uses.get(seen.track().id())).ifPresent(use -> apply(use, seen.mask(), masks));
+            }
+            masks.forEach((id, mask) -> sheet.add(id, origin.apply(id).named(), mask));
             alive.run();
         }
-        List<Track> tracks = sheet.tracks().stream()
-                .map(track -> track.scored(
-                        Objects.requireNonNull(origins.get(track.id())).score()))
-                .toList();
+        List<Track> tracks = sheet.tracks();
+        tracks.replaceAll(track -> track.scored(origin.apply(track.id()).score()));
         return preferred == Masks.FIXED ? tracks : TrackBuilder.ranked(tracks);
     }
 
@@ -123,15 +125,14 @@ public final class TrackCombination {
                 .limit(weak.size())
                 .toList();
         for (int frame = 0; frame < frames; frame++) {
-            List<MasksByFrame.Seen<Track>> others = strongMasks.at(frame);
-            for (MasksByFrame.Seen<Track> one : weakMasks.at(frame)) {
-                for (MasksByFrame.Seen<Track> other : others) {
+            List<Seen<Track>> others = strongMasks.at(frame);
+            for (Seen<Track> one : weakMasks.at(frame)) {
+                for (Seen<Track> other : others) {
                     Overlap overlap = overlaps.get(one.index())
                             .computeIfAbsent(other.track().id(), id -> new Overlap());
-                    overlap.both +=
-                            Rle.intersection(one.mask().mask(), other.mask().mask());
-                    overlap.weak += one.mask().mask().area();
-                    overlap.strong += other.mask().mask().area();
+                    overlap.both += Rle.intersection(one.pixels(), other.pixels());
+                    overlap.weak += one.pixels().area();
+                    overlap.strong += other.pixels().area();
                 }
             }
             alive.run();
@@ -139,37 +140,31 @@ public final class TrackCombination {
         return overlaps;
     }
 
-    private Optional<Use> use(Track track, Map<Integer, Overlap> overlaps, int free) {
-        boolean inFront = preferred == Masks.WEAK && track.score() >= SURE;
-        Map<Integer, Overlap> members = new TreeMap<>(overlaps);
-        members.values().removeIf(overlap -> 2 * overlap.both <= overlap.strong);
-        if (members.values().stream()
-                        .mapToDouble(overlap -> (double) overlap.both / overlap.weak)
-                        .sum()
-                > 0.5) {
-            return preferred == Masks.FIXED
-                    ? Optional.empty()
-                    : Optional.of(new Use(0, List.copyOf(members.keySet()), inFront));
-        }
+    /** The strong tracks that lie mostly in a weak one, if they fill it; otherwise none. */
+    private static List<Integer> members(Map<Integer, Overlap> overlaps) {
+        Map<Integer, Overlap> inside = new TreeMap<>(overlaps);
+        inside.values().removeIf(overlap -> 2 * overlap.both <= overlap.strong);
+        double filled = inside.values().stream()
+                .mapToDouble(overlap -> (double) overlap.both / overlap.weak)
+                .sum();
+        return filled > 0.5 ? List.copyOf(inside.keySet()) : List.of();
+    }
+
+    private static boolean isUncovered(Track track, Map<Integer, Overlap> overlaps) {
         long area = track.masks().stream().mapToLong(mask -> mask.mask().area()).sum();
-        long covered =
-                overlaps.values().stream().mapToLong(overlap -> overlap.both).sum();
-        return 2 * covered < area ? Optional.of(new Use(free, List.of(), inFront)) : Optional.empty();
+        return 2 * overlaps.values().stream().mapToLong(overlap -> overlap.both).sum() < area;
     }
 
     private static void apply(Use use, TrackMask mask, Map<Integer, TrackMask> masks) {
-        List<Integer> present =
-                use.members().stream().filter(masks::containsKey).toList();
-        if (use.members().size() < 2 && (use.inFront() || present.isEmpty())) {
-            give(use.members().isEmpty() ? use.id() : use.members().get(0), mask, use.inFront(), masks);
+        List<Integer> present = use.owners().stream().filter(masks::containsKey).toList();
+        if (use.owners().size() == 1 && (use.inFront() || present.isEmpty())) {
+            give(use.owners().get(0), mask, use.inFront(), masks);
         } else if (use.inFront() && !present.isEmpty()) {
-            List<Rle> shares = divide(
-                    mask.mask(),
-                    present.stream()
-                            .map(id -> Objects.requireNonNull(masks.get(id)).mask())
-                            .toList());
+            List<Rle> parts =
+                    present.stream().map(masks::get).map(TrackMask::mask).toList();
+            List<Rle> shares = divide(mask.mask(), parts);
             for (int i = 0; i < present.size(); i++) {
-                give(present.get(i), new TrackMask(mask.frame(), shares.get(i), mask.score()), true, masks);
+                give(present.get(i), mask.with(shares.get(i)), true, masks);
             }
         }
     }
@@ -177,15 +172,9 @@ public final class TrackCombination {
     private static void give(int id, TrackMask mask, boolean inFront, Map<Integer, TrackMask> masks) {
         masks.remove(id);
         if (inFront) {
-            masks.replaceAll((other, behind) ->
-                    new TrackMask(behind.frame(), behind.mask().without(mask.mask()), behind.score()));
+            masks.replaceAll((other, behind) -> behind.with(behind.mask().without(mask.mask())));
         }
-        masks.put(
-                id,
-                new TrackMask(
-                        mask.frame(),
-                        masks.values().stream().map(TrackMask::mask).reduce(mask.mask(), Rle::without),
-                        mask.score()));
+        masks.put(id, mask.with(masks.values().stream().map(TrackMask::mask).reduce(mask.mask(), Rle::without)));
     }
 
     /** Each pixel of a mask goes to the nearest of its parts. */
@@ -194,11 +183,8 @@ public final class TrackCombination {
         float reach = (float) (REACH * Math.sqrt((double) whole.area()));
         // The edge of the plane counts as a part, so it is kept out of reach.
         int margin = (int) reach + 2;
-        Box box = new Box(
-                mask.box().left() - margin,
-                mask.box().top() - margin,
-                mask.box().width() + 2 * margin,
-                mask.box().height() + 2 * margin);
+        Box box = mask.box().grown(margin, margin);
+        int width = whole.width();
         float[] nearest = new float[(int) box.area()];
         Arrays.fill(nearest, reach);
         int[] owners = new int[nearest.length];
@@ -206,13 +192,8 @@ public final class TrackCombination {
         for (int part = 0; part < parts.size(); part++) {
             byte[] outside = new byte[nearest.length];
             Arrays.fill(outside, (byte) 1);
-            parts.get(part)
-                    .and(whole)
-                    .forEachPixel(
-                            pixel -> outside[
-                                    (pixel / whole.width() - box.top()) * box.width()
-                                            + pixel % whole.width()
-                                            - box.left()] = 0);
+            Rle own = parts.get(part).and(whole);
+            own.forEachPixel(at -> outside[(at / width - box.top()) * box.width() + at % width - box.left()] = 0);
             float[] distances = PlaneFilter.depth(outside, box.width(), box.height());
             for (int i = 0; i < nearest.length; i++) {
                 if (distances[i] < nearest[i] && mask.has(box.left() + i % box.width(), box.top() + i / box.width())) {
@@ -221,11 +202,9 @@ public final class TrackCombination {
                 }
             }
         }
-        Box all = new Box(0, 0, box.width(), box.height());
         return IntStream.range(0, parts.size())
-                .mapToObj(part -> new BoxedMask(
-                                box, BinaryMask.where(box.width(), box.height(), all, i -> owners[i] == part))
-                        .inFrame(whole.width(), whole.height()))
+                .mapToObj(part -> BinaryMask.where(box.width(), box.height(), i -> owners[i] == part))
+                .map(inside -> new BoxedMask(box, inside).inFrame(width, whole.height()))
                 .toList();
     }
 }

@@ -45,8 +45,8 @@ final class Tracklet {
 
     private boolean whole;
 
-    /** What was seen before the sightings; null while that is nothing. */
-    private @Nullable Settled settled;
+    /** What was seen before the sightings. */
+    private Settled settled;
 
     /** The tracklet that it became a part of. */
     private @Nullable Tracklet joinedTo;
@@ -63,8 +63,25 @@ final class Tracklet {
         }
     }
 
-    void vote(FrameObject mask) {
-        votes.merge(Objects.requireNonNullElse(mask.category(), ClassNames.NONE), mask.score(), Double::sum);
+    /** @param spill takes its masks */
+    Tracklet(MaskSpill spill) {
+        settled = new Settled(spill);
+    }
+
+    /**
+     * Takes its mask in the next frame.
+     *
+     * @param cells the same on the grid, not empty
+     */
+    void see(int frame, FrameObject found, Footprint cells, double stability) {
+        double[] centre = cells.centre();
+        sightings.merge(
+                frame, new Sighting(frame, found, stability, cells.area(), centre[0], centre[1]), Sighting::with);
+        votes.merge(Objects.requireNonNullElse(found.category(), ClassNames.NONE), found.score(), Double::sum);
+        if (found.identity() != null) {
+            whole |= found.identity().whole();
+            identified.add(found.identity().since());
+        }
     }
 
     /** The class that most of its masks have, with their share as its score; null where that is none. */
@@ -78,30 +95,15 @@ final class Tracklet {
                 .orElse(null);
     }
 
-    void identify(Identity identity) {
-        whole |= identity.whole();
-        identified.add(identity.since());
-    }
-
     /** Whether it may go on with a mask that has none of its identities. */
     boolean mayBe(@Nullable Identity other) {
         return other == null || !identified.contains(other.since());
     }
 
-    void see(Sighting sighting) {
-        sightings.merge(sighting.frame(), sighting, Sighting::with);
-    }
-
-    /**
-     * Whether both may be parts of one object. Parts are seen at the same time, as few
-     * tracklets of a long shot are.
-     */
+    /** Whether both may be parts of one object. Parts are seen at the same time, as few tracklets of a long shot are. */
     boolean mayShareAnObjectWith(Tracklet other) {
-        return !whole
-                && !other.whole
-                && !(hasSettled() && other.hasSettled())
-                && first() <= other.last()
-                && other.first() <= last();
+        boolean together = first() <= other.last() && other.first() <= last();
+        return together && !whole && !other.whole && !(hasSettled() && other.hasSettled());
     }
 
     /**
@@ -117,9 +119,8 @@ final class Tracklet {
         List<Double> others = new ArrayList<>();
         double both = 0;
         double nearest = Double.POSITIVE_INFINITY;
-        for (int t = Math.max(from - around, Math.min(first(), other.first()));
-                t <= Math.min(to + around, Math.max(last(), other.last()));
-                t++) {
+        int end = Math.min(to + around, Math.max(last(), other.last()));
+        for (int t = Math.max(from - around, Math.min(first(), other.first())); t <= end; t++) {
             Sighting here = sightings.get(t);
             Sighting there = other.sightings.get(t);
             if (isHidden(t) || other.isHidden(t)) {
@@ -162,11 +163,11 @@ final class Tracklet {
     /** Takes all that is known of another one, which is used up. At most one of the two has settled. */
     void join(Tracklet other) {
         other.joinedTo = this;
-        settled = settled == null ? other.settled : settled;
+        settled = hasSettled() ? settled : other.settled;
         identified.addAll(other.identified);
         whole |= other.whole;
         other.votes.forEach((name, vote) -> votes.merge(name, vote, Double::sum));
-        other.sightings.values().forEach(this::see);
+        other.sightings.forEach((frame, sighting) -> sightings.merge(frame, sighting, Sighting::with));
     }
 
     /** This one, or the one that it has become a part of. */
@@ -175,20 +176,20 @@ final class Tracklet {
     }
 
     /** Lets go of the sightings before a frame, but for their masks and scores. */
-    void settle(int before, MaskSpill spill) {
+    void settle(int before) {
         Collection<Sighting> old = sightings.headMap(before).values();
         for (Sighting sighting : old) {
-            settled = settled == null ? new Settled(spill) : settled;
-            settled.masks.add(new TrackMask(sighting.frame(), sighting.mask(), sighting.score()));
+            FrameObject object = sighting.object();
+            settled.masks.add(new TrackMask(sighting.frame(), object.mask(), object.score()));
             settled.count++;
-            settled.scores += sighting.score();
+            settled.scores += object.score();
             settled.stabilities += sighting.stability();
         }
         old.clear();
     }
 
     boolean hasSettled() {
-        return settled != null;
+        return settled.count > 0;
     }
 
     /** Those that have not settled, by frame. {@link #first} and {@link #last} speak of these. */
@@ -197,7 +198,7 @@ final class Tracklet {
     }
 
     int seen() {
-        return sightings.size() + (settled == null ? 0 : settled.count);
+        return sightings.size() + settled.count;
     }
 
     int first() {
@@ -214,81 +215,49 @@ final class Tracklet {
      * does not count.
      */
     double score(int power) {
-        double score = settled == null ? 0 : settled.scores / seen();
-        double stability = settled == null ? 0 : settled.stabilities / seen();
+        double score = settled.scores / seen();
+        double stability = settled.stabilities / seen();
         for (Sighting sighting : sightings.values()) {
-            score += sighting.score() / seen();
+            score += sighting.object().score() / seen();
             stability += sighting.stability() / seen();
         }
         return Math.min(1, Math.pow(score, power) * Math.sqrt(stability));
     }
 
     /** All its masks by frame; it is used up. */
-    List<TrackMask> masks(MaskSpill spill) {
-        settle(Integer.MAX_VALUE, spill);
-        return Objects.requireNonNull(settled).masks.build();
+    List<TrackMask> masks() {
+        settle(Integer.MAX_VALUE);
+        return settled.masks.build();
     }
 
     /**
      * An object's mask in one frame.
      *
-     * @param mask the mask at the size of the frame
-     * @param score quality score of the mask, in [0, 1]
      * @param stability its IoU with where the track was expected; 0 where a track begins within the shot
      * @param area cells of the grid that it covers
-     * @param x centre of the mask in cells
-     * @param y centre of the mask in cells
+     * @param x with {@code y} its centre, in cells
      */
-    record Sighting(
-            int frame,
-            Rle mask,
-            double score,
-            double stability,
-            ColourHistogram colours,
-            @Nullable Embedding embedding,
-            double area,
-            double x,
-            double y) {
+    record Sighting(int frame, FrameObject object, double stability, double area, double x, double y) {
         /** Counts a cell that stand for its colour when histograms are mixed. */
         private static final double COUNTS = 256;
-
-        /**
-         * @param found the object's mask
-         * @param cells the same on the grid, not empty
-         */
-        static Sighting of(int frame, FrameObject found, Footprint cells, double stability) {
-            double[] centre = cells.centre();
-            return new Sighting(
-                    frame,
-                    found.mask(),
-                    found.score(),
-                    stability,
-                    found.colours(),
-                    found.embedding(),
-                    cells.area(),
-                    centre[0],
-                    centre[1]);
-        }
 
         /** Both masks of one frame as one. */
         Sighting with(Sighting other) {
             double both = area + other.area;
-            double[] shares = colours.shares();
-            double[] others = other.colours.shares();
+            double[] shares = object.colours().shares();
+            double[] others = other.object.colours().shares();
             int[] counts = new int[shares.length];
             for (int i = 0; i < counts.length; i++) {
                 counts[i] = (int) Math.round(COUNTS * (area * shares[i] + other.area * others[i]));
             }
-            return new Sighting(
-                    frame,
-                    mask.or(other.mask),
-                    Math.max(score, other.score),
-                    Math.max(stability, other.stability),
-                    ColourHistogram.ofCounts(counts),
-                    area >= other.area ? embedding : other.embedding,
-                    both,
-                    (area * x + other.area * other.x) / both,
-                    (area * y + other.area * other.y) / both);
+            Rle mask = object.mask().or(other.object.mask());
+            double score = Math.max(object.score(), other.object.score());
+            Embedding larger = (area >= other.area ? object : other.object).embedding();
+            FrameObject joined =
+                    new FrameObject(mask, score, ColourHistogram.ofCounts(counts)).with(null, null, larger);
+            double centreX = (area * x + other.area * other.x) / both;
+            double centreY = (area * y + other.area * other.y) / both;
+            return new Sighting(frame, joined, Math.max(stability, other.stability), both, centreX, centreY);
         }
     }
 }

@@ -1,15 +1,20 @@
 package io.flowcut.activities.track;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.track.Tracklet.Sighting;
-import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -28,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *       by the camera's motion and by the own motion of either, of both or of none,
  *   <li>a decay over the gap.
  * </ul>
+ *
+ * @param camera the camera's motion from each frame to the next
  */
-final class TrackletLinker {
+record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
     /** Share of the usual area from which a sighting counts. */
     private static final double WHOLE = 1.0 / 3;
 
@@ -54,22 +61,6 @@ final class TrackletLinker {
     /** Likeness that two parts of one track must exceed. */
     private static final double MIN_LIKENESS = 0.3;
 
-    private final MatchingConfig config;
-    /** The camera's motion from each frame to the next. */
-    private final IntFunction<Homography> camera;
-
-    private final List<Described> tracklets = new ArrayList<>();
-    private Best[] best = new Best[0];
-
-    TrackletLinker(MatchingConfig config, IntFunction<Homography> camera) {
-        this.config = config;
-        this.camera = camera;
-    }
-
-    private record Best(int later, double likeness) {
-        static final Best NONE = new Best(-1, 0);
-    }
-
     /** What of a tracklet as a whole is compared. */
     private static final class Described {
         private final Tracklet tracklet;
@@ -82,39 +73,38 @@ final class TrackletLinker {
         /** The sightings that count, by frame. */
         private NavigableMap<Integer, Sighting> whole;
 
+        /** The later tracklet that is most like it, if any is enough so. */
+        private @Nullable Described partner;
+
+        private double likeness;
+
         Described(Tracklet tracklet) {
             this.tracklet = tracklet;
             describe();
         }
 
         void describe() {
+            List<Sighting> all = List.copyOf(tracklet.sightings().values());
             colours = new double[ColourHistogram.BINS];
-            double[] areas = new double[tracklet.sightings().size()];
-            int step = Math.max(1, areas.length / COLOUR_SIGHTINGS);
-            int samples = (areas.length + step - 1) / step;
-            int index = 0;
-            for (Sighting sighting : tracklet.sightings().values()) {
-                if (index % step == 0) {
-                    double[] shares = sighting.colours().shares();
-                    for (int i = 0; i < colours.length; i++) {
-                        colours[i] += shares[i] / samples;
-                    }
-                }
-                areas[index++] = sighting.area();
+            int step = Math.max(1, all.size() / COLOUR_SIGHTINGS);
+            int samples = (all.size() + step - 1) / step;
+            for (int index = 0; index < all.size(); index += step) {
+                double[] shares = all.get(index).object().colours().shares();
+                Arrays.setAll(colours, i -> colours[i] + shares[i] / samples);
             }
-            area = Median.of(areas);
-            List<Embedding> embeddings = tracklet.sightings().values().stream()
-                    .filter(sighting -> sighting.area() >= WHOLE * area)
-                    .flatMap(sighting -> Stream.ofNullable(sighting.embedding()))
-                    .toList();
-            embedding = embeddings.isEmpty() ? null : Embedding.mean(embeddings);
+            area = medianArea(all);
             whole = new TreeMap<>(tracklet.sightings());
             whole.values().removeIf(sighting -> sighting.area() < WHOLE * area);
+            List<Embedding> embeddings = whole.values().stream()
+                    .flatMap(sighting -> Stream.ofNullable(sighting.object().embedding()))
+                    .toList();
+            embedding = embeddings.isEmpty() ? null : Embedding.mean(embeddings);
         }
     }
 
     /** Joins what belongs together; the tracklets are used up. */
     List<Tracklet> link(List<Tracklet> all) {
+        List<Described> tracklets = new ArrayList<>();
         List<Tracklet> single = new ArrayList<>();
         for (Tracklet tracklet : all) {
             if (tracklet.seen() < FEWEST_SIGHTINGS) {
@@ -123,76 +113,41 @@ final class TrackletLinker {
                 tracklets.add(new Described(tracklet));
             }
         }
-        best = new Best[tracklets.size()];
-        for (int i = 0; i < best.length; i++) {
-            best[i] = bestOf(i);
-        }
-        boolean[] joined = new boolean[best.length];
-        for (int i = mostAlike(); i >= 0; i = mostAlike()) {
-            int later = best[i].later();
-            tracklets.get(i).tracklet.join(tracklets.get(later).tracklet);
-            tracklets.get(i).describe();
-            joined[later] = true;
-            best[later] = Best.NONE;
-            tracklets.set(later, null);
-            update(i, later, joined);
-        }
-        List<Tracklet> linked = new ArrayList<>();
-        for (int i = 0; i < best.length; i++) {
-            if (!joined[i]) {
-                linked.add(tracklets.get(i).tracklet);
-            }
-        }
-        linked.addAll(single);
-        return linked;
-    }
-
-    private int mostAlike() {
-        int most = -1;
-        for (int i = 0; i < best.length; i++) {
-            if (best[i].later() >= 0 && (most < 0 || best[i].likeness() > best[most].likeness())) {
-                most = i;
-            }
-        }
-        return most;
-    }
-
-    /** Brings the best partners up to date after one tracklet was joined to another. */
-    private void update(int changed, int gone, boolean[] joined) {
-        for (int i = 0; i < best.length; i++) {
-            if (joined[i]) {
-                continue;
-            }
-            if (i == changed || best[i].later() == changed || best[i].later() == gone) {
-                best[i] = bestOf(i);
-            } else {
-                double likeness = likeness(tracklets.get(i), tracklets.get(changed));
-                boolean first = likeness == best[i].likeness() && changed < best[i].later();
-                if (likeness > MIN_LIKENESS && (likeness > best[i].likeness() || first)) {
-                    best[i] = new Best(changed, likeness);
+        tracklets.forEach(one -> findPartner(one, tracklets));
+        while (tracklets.stream().anyMatch(one -> one.partner != null)) {
+            Described earlier = Collections.max(tracklets, Comparator.comparingDouble(one -> one.likeness));
+            Described later = Objects.requireNonNull(earlier.partner);
+            earlier.tracklet.join(later.tracklet);
+            earlier.describe();
+            tracklets.remove(later);
+            for (Described one : tracklets) {
+                boolean outdated = earlier.equals(one.partner) || later.equals(one.partner);
+                if (outdated || likeness(one, earlier) >= one.likeness) {
+                    findPartner(one, tracklets);
                 }
             }
         }
+        return Stream.concat(tracklets.stream().map(one -> one.tracklet), single.stream())
+                .toList();
     }
 
-    private Best bestOf(int earlier) {
-        Best found = Best.NONE;
-        for (int later = 0; later < tracklets.size(); later++) {
-            if (later != earlier && tracklets.get(later) != null) {
-                double likeness = likeness(tracklets.get(earlier), tracklets.get(later));
-                if (likeness > MIN_LIKENESS && likeness > found.likeness()) {
-                    found = new Best(later, likeness);
-                }
+    private void findPartner(Described earlier, List<Described> tracklets) {
+        earlier.partner = null;
+        earlier.likeness = MIN_LIKENESS;
+        for (Described later : tracklets) {
+            double likeness = likeness(earlier, later);
+            if (likeness > earlier.likeness) {
+                earlier.partner = later;
+                earlier.likeness = likeness;
             }
         }
-        return found;
     }
 
     /** How surely two tracklets are one object, in [0, 1]. */
     private double likeness(Described earlier, Described later) {
         int start = later.whole.firstKey();
         Integer last = earlier.whole.lowerKey(start);
-        if (last == null || later.tracklet.hasSettled() || start - last > config.relinkGap()) {
+        if (last == null || later.tracklet.hasSettled() || start - last > relinkGap) {
             return 0;
         }
         Integer next = earlier.whole.ceilingKey(start);
@@ -200,17 +155,19 @@ final class TrackletLinker {
             return 0;
         }
         double colour = colourLikeness(earlier, later);
-        NavigableMap<Integer, Sighting> before =
-                earlier.whole.headMap(start, false).descendingMap();
-        double endArea = endArea(before);
-        double startArea = endArea(later.whole);
+        Collection<Sighting> before =
+                earlier.whole.headMap(start, false).descendingMap().values();
+        Collection<Sighting> after = later.whole.values();
+        double endArea = medianArea(nearest(before, AREA_SIGHTINGS));
+        double startArea = medianArea(nearest(after, AREA_SIGHTINGS));
         double size = Math.max(ratio(endArea, startArea), ratio(earlier.area, later.area));
         double own = Math.sqrt(Math.max(Math.max(endArea, startArea), Math.max(earlier.area, later.area)));
         int gap = start - last;
-        double miss = miss(before, later.whole, gap) / (own * (MISS + MISS_PER_FRAME * gap));
+        double distance = miss(nearest(before, SPEED_SIGHTINGS), nearest(after, SPEED_SIGHTINGS), gap);
+        double miss = distance / (own * (MISS + MISS_PER_FRAME * gap));
         return Math.pow(colour, COLOUR_POWER)
                 * Math.pow(size, SIZE_POWER)
-                * Math.exp(-0.5 * miss * miss - (double) gap / config.relinkGap());
+                * Math.exp(-0.5 * miss * miss - (double) gap / relinkGap);
     }
 
     private static double colourLikeness(Described earlier, Described later) {
@@ -224,22 +181,22 @@ final class TrackletLinker {
         return shared;
     }
 
-    private static double endArea(NavigableMap<Integer, Sighting> sightings) {
-        double[] areas = new double[Math.min(AREA_SIGHTINGS, sightings.size())];
-        Iterator<Sighting> next = sightings.values().iterator();
-        for (int i = 0; i < areas.length; i++) {
-            areas[i] = next.next().area();
-        }
-        return Median.of(areas);
+    /** The first of some sightings that lead away from a gap. */
+    private static List<Sighting> nearest(Collection<Sighting> sightings, int most) {
+        return ImmutableList.copyOf(Iterables.limit(sightings, most));
+    }
+
+    private static double medianArea(List<Sighting> sightings) {
+        return Median.of(sightings.stream().mapToDouble(Sighting::area).toArray());
     }
 
     /** Least distance between where the later one starts and where the earlier one may be by then. */
-    private double miss(NavigableMap<Integer, Sighting> before, NavigableMap<Integer, Sighting> after, int gap) {
-        Sighting end = before.firstEntry().getValue();
-        Sighting start = after.firstEntry().getValue();
-        double[] out = speed(other(before), end);
-        double[] in = speed(start, other(after));
-        double[] expected = carry(end.x(), end.y(), end.frame(), start.frame());
+    private double miss(List<Sighting> before, List<Sighting> after, int gap) {
+        Sighting end = before.get(0);
+        Sighting start = after.get(0);
+        double[] out = speed(before.get(before.size() - 1), end);
+        double[] in = speed(start, after.get(after.size() - 1));
+        double[] expected = carry(end, start.frame());
         double miss = Double.POSITIVE_INFINITY;
         for (double[] weights : new double[][] {{1, 0}, {0, 1}, {0.5, 0.5}, {0, 0}}) {
             double x = expected[0] + gap * (weights[0] * out[0] + weights[1] * in[0]);
@@ -249,32 +206,22 @@ final class TrackletLinker {
         return miss;
     }
 
-    /** The sighting from the first of which speed is measured to this one. */
-    private static Sighting other(NavigableMap<Integer, Sighting> sightings) {
-        Iterator<Sighting> next = sightings.values().iterator();
-        Sighting other = next.next();
-        for (int i = 1; i < SPEED_SIGHTINGS && next.hasNext(); i++) {
-            other = next.next();
-        }
-        return other;
-    }
-
     /** Motion a frame beyond the camera's. */
     private double[] speed(Sighting from, Sighting to) {
         int frames = to.frame() - from.frame();
         if (frames == 0) {
             return new double[2];
         }
-        double[] still = carry(from.x(), from.y(), from.frame(), to.frame());
+        double[] still = carry(from, to.frame());
         return new double[] {(to.x() - still[0]) / frames, (to.y() - still[1]) / frames};
     }
 
-    /** Where a point of frame {@code from} is seen in frame {@code to}, not before it, if the camera alone moves. */
-    private double[] carry(double x, double y, int from, int to) {
-        double u = x;
-        double v = y;
+    /** Where the centre of a sighting is seen in the frame {@code to}, not before it, if the camera alone moves. */
+    private double[] carry(Sighting from, int to) {
+        double u = from.x();
+        double v = from.y();
         double w = 1;
-        for (int t = from; t < to; t++) {
+        for (int t = from.frame(); t < to; t++) {
             double[] m = camera.apply(t).values();
             double nextU = m[0] * u + m[1] * v + m[2] * w;
             double nextV = m[3] * u + m[4] * v + m[5] * w;

@@ -18,15 +18,15 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
-public final class VideoMatching {
+public record VideoMatching(ArtifactStore store) {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
     public static final int VERSION = 19;
@@ -36,12 +36,6 @@ public final class VideoMatching {
 
     private static final String TRACKS = ".tracks";
     private static final String SEGMENTS = ".segments";
-
-    private final ArtifactStore store;
-
-    public VideoMatching(ArtifactStore store) {
-        this.store = store;
-    }
 
     /** How much was found; kept beside the artifacts for when they are reused. */
     private record Counts(int masks, int tracks, int segments) {}
@@ -81,7 +75,30 @@ public final class VideoMatching {
                 .input(video.source().videoId())
                 .config(config)
                 .hex();
-        return stored(video, key, () -> compute(video, sources, shots, config, rules, progress));
+        Supplier<VideoMotion> motions =
+                () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
+        return stored(video, key, () -> {
+            View view = View.of(video, store);
+            try (MaskSpill spill = MaskSpill.beside(store, progress);
+                    JsonLines segments = new JsonLines(store);
+                    ShotTracking tracking =
+                            new ShotTracking(view, config, rules, spill, records(sources.masks()), motions)) {
+                List<Track> tracks = tracking.process(shots, segments::write, progress);
+                if (rules.input() != TrackingRules.Input.EVERY_FRAME) {
+                    pair(VideoTracks.of(video, tracks), view, shots, config, segments, progress);
+                }
+                // What the tracks were made from is kept as long as they are.
+                StepProgress listed = progress.tally("chunks listed");
+                Iterable<ArtifactRef> kept =
+                        () -> StreamSupport.stream(sources.kept().spliterator(), false)
+                                .flatMap(source -> {
+                                    listed.finished(0);
+                                    return store.find(source.hex()).stream();
+                                })
+                                .iterator();
+                return commit(kept, tracks, segments);
+            }
+        });
     }
 
     /**
@@ -108,18 +125,15 @@ public final class VideoMatching {
         MatchingResult all = stored(video, key.hex(), () -> {
             try (MaskSpill spill = MaskSpill.beside(store, progress);
                     JsonLines segments = new JsonLines(store)) {
-                List<Track> tracks = combination.apply(
-                        parts.stream()
-                                .map(part -> VideoTracks.read(store, part.tracks(), spill))
-                                .toList(),
-                        spill);
-                Counts counts = pair(video, tracks, shots, config, segments, progress);
-                ArtifactRef kept = StoredJson.write(
-                        store,
-                        parts.stream()
-                                .flatMap(part -> Stream.of(part.chunks(), part.tracks(), part.segments()))
-                                .toList());
-                return new Found(kept, JsonLines.store(store, tracks), segments.commit(), counts);
+                List<List<Track>> proposed = new ArrayList<>();
+                List<ArtifactRef> kept = new ArrayList<>();
+                for (MatchingResult part : parts) {
+                    proposed.add(VideoTracks.read(store, part.tracks(), spill));
+                    kept.addAll(List.of(part.chunks(), part.tracks(), part.segments()));
+                }
+                List<Track> tracks = combination.apply(proposed, spill);
+                pair(VideoTracks.of(video, tracks), View.of(video, store), shots, config, segments, progress);
+                return commit(kept, tracks, segments);
             }
         });
         double seconds =
@@ -157,52 +171,9 @@ public final class VideoMatching {
                 : Optional.empty();
     }
 
-    private Found compute(
-            VideoInfo video,
-            Sources sources,
-            List<Integer> shots,
-            MatchingConfig config,
-            TrackingRules rules,
-            StepProgress progress) {
-        View view = View.of(video, store);
-
-        try (MaskSpill spill = MaskSpill.beside(store, progress);
-                JsonLines writer = new JsonLines(store);
-                ShotTracking tracking = new ShotTracking(
-                        view,
-                        config,
-                        rules,
-                        spill,
-                        records(sources.masks()),
-                        () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow())),
-                        writer::write)) {
-
-            for (int shot = 0; shot < shots.size(); shot++) {
-                tracking.process(
-                        new FrameRange(shots.get(shot), shot + 1 < shots.size() ? shots.get(shot + 1) : view.frames()),
-                        progress);
-            }
-            List<Track> tracks = tracking.finish();
-            Counts counts = rules.input() != TrackingRules.Input.EVERY_FRAME
-                    ? pair(video, tracks, shots, config, writer, progress)
-                    : new Counts(
-                            tracks.stream()
-                                    .mapToInt(track -> track.masks().size())
-                                    .sum(),
-                            tracks.size(),
-                            writer.count());
-            // What the tracks were made from is kept as long as they are.
-            StepProgress listed = progress.tally("chunks listed");
-            Iterable<ArtifactRef> stored =
-                    () -> StreamSupport.stream(sources.kept().spliterator(), false)
-                            .flatMap(source -> {
-                                listed.finished(0);
-                                return store.find(source.hex()).stream();
-                            })
-                            .iterator();
-            ArtifactRef kept = StoredJson.write(store, stored);
-            return new Found(kept, JsonLines.store(store, tracks), writer.commit(), counts);
-        }
+    private Found commit(Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments) {
+        Counts counts = new Counts(VideoTracks.countMasks(tracks), tracks.size(), segments.count());
+        return new Found(StoredJson.write(store, kept), JsonLines.store(store, tracks), segments.commit(), counts);
     }
 
     private Found keep(String key, Found made) {
@@ -214,23 +185,18 @@ public final class VideoMatching {
     }
 
     /** Writes the segments of finished tracks, where only these have masks in all frames. */
-    private Counts pair(
-            VideoInfo video,
-            List<Track> tracks,
+    private static void pair(
+            VideoTracks all,
+            View view,
             List<Integer> shots,
             MatchingConfig config,
-            JsonLines segments,
+            JsonLines out,
             StepProgress progress) {
-        View view = View.of(video, store);
         StepProgress written = progress.tally("segments written");
-        VideoTracks all =
-                new VideoTracks(video.source().videoId(), video.frames(), video.width(), video.height(), tracks);
-        int masks =
-                SegmentBuilder.build(all, view, shots.stream().map(view::start).toList(), config, segment -> {
-                    segments.write(segment);
-                    written.finished(0);
-                });
-        return new Counts(masks, tracks.size(), segments.count());
+        SegmentBuilder.build(all, view, shots.stream().map(view::start).toList(), config, segment -> {
+            out.write(segment);
+            written.finished(0);
+        });
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {

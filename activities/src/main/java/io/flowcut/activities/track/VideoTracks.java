@@ -19,16 +19,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * All tracks of a video.
- *
- * @param videoId the video
- * @param frames number of frames of the video
- * @param tracks by id
- */
+/** All tracks of a video of so many frames, by id. */
 public record VideoTracks(String videoId, int frames, int width, int height, List<Track> tracks) {
     public VideoTracks {
         tracks = List.copyOf(tracks);
+    }
+
+    static VideoTracks of(VideoInfo video, List<Track> tracks) {
+        return new VideoTracks(video.source().videoId(), video.frames(), video.width(), video.height(), tracks);
+    }
+
+    static int countMasks(List<Track> tracks) {
+        return tracks.stream().mapToInt(track -> track.masks().size()).sum();
     }
 
     /** The tracks that were found in a video. Those of a long one take space in the scratch folder for as long as they are referred to. */
@@ -38,13 +40,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
 
     /** The same, for as long as a spill is open. */
     public static VideoTracks read(ArtifactStore store, VideoResult video, MaskSpill spill) {
-        VideoInfo info = video.info();
-        return new VideoTracks(
-                info.source().videoId(),
-                info.frames(),
-                info.width(),
-                info.height(),
-                read(store, video.tracks(), spill));
+        return of(video.info(), read(store, video.tracks(), spill));
     }
 
     static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
@@ -93,9 +89,8 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
             Optional<Naming> naming) {
         VideoInfo info = video.info();
         try (JsonLines segments = new JsonLines(store)) {
-            VideoTracks all =
-                    new VideoTracks(info.source().videoId(), info.frames(), info.width(), info.height(), tracks);
-            int masks = SegmentBuilder.build(all, View.of(info, store), video.shots(), matching, segments::write);
+            SegmentBuilder.build(of(info, tracks), View.of(info, store), video.shots(), matching, segments::write);
+            int masks = countMasks(tracks);
             int count = segments.count();
             return video.with(JsonLines.store(store, tracks), segments.commit(), masks, tracks.size(), count, naming);
         }
