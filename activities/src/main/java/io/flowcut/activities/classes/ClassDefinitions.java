@@ -1,10 +1,10 @@
 package io.flowcut.activities.classes;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The classes of a job, as they were read when it was submitted. Every video is named by the same ones, and workers need not reach the files.
@@ -38,11 +38,8 @@ public record ClassDefinitions(List<Definition> classes, List<Example> examples)
 
     /** The names of clusters, the largest first. */
     public static ClassDefinitions clusters(int count) {
-        return new ClassDefinitions(
-                IntStream.rangeClosed(1, count)
-                        .mapToObj(i -> Definition.of("cluster-" + i))
-                        .toList(),
-                List.of());
+        List<String> names = new ComputedList<>(count, i -> "cluster-" + (i + 1));
+        return new ClassDefinitions(Definition.all(names), List.of());
     }
 
     public static ClassDefinitions read(ArtifactStore store, ArtifactRef stored) {

@@ -5,7 +5,11 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.classes.ClassDefinitions.Definition;
+import io.flowcut.activities.classes.ClassDefinitions.Example;
+import io.flowcut.activities.classes.Classifier.Prototype;
 import io.flowcut.activities.models.encoder.Encoder;
+import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.encoder.TextEncoder;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.ArtifactRef;
@@ -49,11 +53,9 @@ public final class ClassEmbeddings {
         ClassDefinitions definitions = ClassDefinitions.read(store, definitions());
         if (encoder instanceof TextEncoder text) {
             addPhrases(text, definitions.classes(), true);
-            List<ClassDefinitions.Definition> background = ClassNames.split(config.background()).stream()
-                    .filter(phrase -> !phrase.isEmpty())
-                    .map(ClassDefinitions.Definition::of)
-                    .toList();
-            addPhrases(text, background, /* wanted= */ false);
+            List<String> background = new ArrayList<>(ClassNames.split(config.background()));
+            background.removeIf(String::isEmpty);
+            addPhrases(text, Definition.all(background), /* wanted= */ false);
         } else if (!definitions.examples().isEmpty()) {
             addExamples(definitions.examples(), Set.copyOf(definitions.names()));
         }
@@ -64,28 +66,26 @@ public final class ClassEmbeddings {
                 .orElseThrow(() -> FlowCutException.config("classes: they were not read when the job was submitted"));
     }
 
-    private void addPhrases(TextEncoder text, List<ClassDefinitions.Definition> classes, boolean wanted) {
-        List<String> phrases =
-                classes.stream().flatMap(one -> one.phrases().stream()).toList();
-        List<String> names = classes.stream()
-                .flatMap(one -> Collections.nCopies(one.phrases().size(), one.name()).stream())
-                .toList();
-        groups.add(new Group(
-                key("phrases", phrases),
-                names,
-                name -> wanted,
-                progress -> new Embedded(text.embedPhrases(phrases), text.logitScale())));
+    private void addPhrases(TextEncoder text, List<Definition> classes, boolean wanted) {
+        List<String> phrases = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        for (Definition one : classes) {
+            phrases.addAll(one.phrases());
+            names.addAll(Collections.nCopies(one.phrases().size(), one.name()));
+        }
+        Function<StepProgress, Embedded> compute =
+                progress -> new Embedded(text.embedPhrases(phrases), text.logitScale());
+        groups.add(new Group(key("phrases", phrases), names, name -> wanted, compute));
     }
 
-    private void addExamples(List<ClassDefinitions.Example> examples, Set<String> classes) {
+    private void addExamples(List<Example> examples, Set<String> classes) {
         List<String> crops = examples.stream().map(one -> one.crop().sha256()).toList();
-        List<String> names =
-                examples.stream().map(ClassDefinitions.Example::name).toList();
+        List<String> names = examples.stream().map(Example::name).toList();
         groups.add(new Group(key("examples", crops), names, classes::contains, progress -> {
             List<Embedding> embeddings = new ArrayList<>();
-            for (ClassDefinitions.Example example : examples) {
-                embeddings.add(
-                        encoder.embed(List.of(CropFiles.decode(example.crop().uri(), store.read(example.crop())))));
+            for (Example example : examples) {
+                ObjectCrop crop = CropFiles.decode(example.crop().uri(), store.read(example.crop()));
+                embeddings.add(encoder.embed(List.of(crop)));
                 progress.finished(0);
             }
             return new Embedded(embeddings, 0);
@@ -121,14 +121,14 @@ public final class ClassEmbeddings {
 
     /** What names tracks by them; with neither phrases nor examples, it names none. */
     Classifier classifier() {
-        List<Classifier.Prototype> prototypes = new ArrayList<>();
+        List<Prototype> prototypes = new ArrayList<>();
         double scale = 0;
         for (Group group : groups) {
             Embedded embedded = StoredJson.read(store, StoredJson.require(store, group.key()), Embedded.class);
             scale = embedded.logitScale();
             for (int i = 0; i < group.names().size(); i++) {
                 String name = group.names().get(i);
-                Classifier.Prototype next = new Classifier.Prototype(
+                Prototype next = new Prototype(
                         name, group.wanted().test(name), embedded.embeddings().get(i));
                 if (next.wanted() || prototypes.stream().noneMatch(known -> known.wanted() && isSame(known, next))) {
                     prototypes.add(next);
@@ -139,7 +139,7 @@ public final class ClassEmbeddings {
     }
 
     /** A background phrase that a class has as well does not compete with it. Their embeddings may differ by rounding. */
-    private static boolean isSame(Classifier.Prototype one, Classifier.Prototype other) {
+    private static boolean isSame(Prototype one, Prototype other) {
         return one.embedding().similarity(other.embedding()) > 0.9999;
     }
 }

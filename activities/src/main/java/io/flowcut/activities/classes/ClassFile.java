@@ -22,6 +22,7 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -133,12 +135,9 @@ public final class ClassFile {
     /** The same as the names of a network's outputs, of which several may have one name, such as "N/A" for the gaps in COCO's numbers. */
     public static List<String> numbered(FileSystem files, String names) {
         List<String> all = isFile(names) ? names(files, names) : ClassNames.split(names);
-        ClassNames.check(
-                all.stream()
-                        .distinct()
-                        .filter(name -> !name.equals(ClassNames.NONE))
-                        .toList(),
-                names);
+        Set<String> distinct = new LinkedHashSet<>(all);
+        distinct.remove(ClassNames.NONE);
+        ClassNames.check(List.copyOf(distinct), names);
         return all;
     }
 
@@ -223,15 +222,13 @@ public final class ClassFile {
         Map<String, Node> members = members(mapping);
         boolean yolo = members.keySet().stream().anyMatch(YOLO::contains);
         boolean json = !ending.matches("ya?ml");
+        boolean foreign = yolo || json || members.size() == 1;
         for (String key : LISTS) {
             // In a file of phrases, such a key may be a class among others.
+            boolean sure = foreign || (key.equals("names") && members.get("train") instanceof ScalarNode);
             if (members.get(key) instanceof MappingNode
                     || (members.get(key) instanceof SequenceNode list
-                            && (yolo
-                                    || json
-                                    || members.size() == 1
-                                    || (key.equals("names") && members.get("train") instanceof ScalarNode)
-                                    || list.getValue().stream().anyMatch(MappingNode.class::isInstance)))) {
+                            && (sure || list.getValue().stream().anyMatch(MappingNode.class::isInstance)))) {
                 return Definition.all(names(members.get(key)));
             }
         }
@@ -320,21 +317,15 @@ public final class ClassFile {
     /** A column of names, perhaps with a heading and a column of numbers; or one row of names. */
     private List<String> table(List<Row> all) {
         if (all.size() < 2) {
-            List<String> cells = all.stream()
-                    .flatMap(row -> row.cells().stream())
-                    .filter(cell -> !cell.isEmpty())
-                    .toList();
-            return cells.size() == 2
-                            && cells.get(0).matches("[01]")
-                            && !cells.get(1).matches(NUMBER)
-                    ? cells.subList(1, 2)
-                    : cells;
+            List<String> cells = all.isEmpty() ? List.of() : filled(all.get(0));
+            boolean numbered = cells.size() == 2
+                    && cells.get(0).matches("[01]")
+                    && !cells.get(1).matches(NUMBER);
+            return numbered ? cells.subList(1, 2) : cells;
         }
-        Function<Row, Long> filled =
-                row -> row.cells().stream().filter(cell -> !cell.isEmpty()).count();
         // Titles above a table have one cell.
         Row first = all.stream()
-                .filter(row -> filled.apply(row) > 1)
+                .filter(row -> filled(row).size() > 1)
                 .findFirst()
                 .filter(row -> row.headings().stream().anyMatch(NAME_COLUMNS::contains))
                 .orElse(all.get(0));
@@ -352,19 +343,18 @@ public final class ClassFile {
                 .findFirst()
                 .orElse(0);
         // Without a heading, larger numbers after the names are more likely counts.
-        int number = IntStream.concat(
-                        NUMBER_COLUMNS.stream().mapToInt(headings::indexOf),
-                        IntStream.range(0, width)
-                                .filter(at -> at < name
-                                        || (!headed
-                                                && numbers.test(at)
-                                                && below.stream()
-                                                        .allMatch(
-                                                                row -> Integer.parseInt(row.cell(at)) <= all.size()))))
+        IntPredicate small = at -> below.stream().allMatch(row -> Integer.parseInt(row.cell(at)) <= all.size());
+        IntStream likely =
+                IntStream.range(0, width).filter(at -> at < name || (!headed && numbers.test(at) && small.test(at)));
+        int number = IntStream.concat(NUMBER_COLUMNS.stream().mapToInt(headings::indexOf), likely)
                 .filter(at -> at != name && numbers.test(at))
                 .findFirst()
                 .orElse(-1);
         return inOrder(rows, row -> row.cell(number), row -> row.cell(name));
+    }
+
+    private static List<String> filled(Row row) {
+        return row.cells().stream().filter(cell -> !cell.isEmpty()).toList();
     }
 
     /** The names by their numbers, if all have one. */
@@ -372,21 +362,15 @@ public final class ClassFile {
         if (!entries.stream().map(number).allMatch(one -> one.matches(NUMBER))) {
             return entries.stream().map(name).toList();
         }
-        entries.forEach(entry -> byNumber.put(Integer.parseInt(number.apply(entry)), name.apply(entry)));
-        int[] numbers = entries.stream()
-                .map(number)
-                .mapToInt(Integer::parseInt)
-                .sorted()
-                .toArray();
+        ToIntFunction<T> place = entry -> Integer.parseInt(number.apply(entry));
+        entries.forEach(entry -> byNumber.put(place.applyAsInt(entry), name.apply(entry)));
+        int[] numbers = entries.stream().mapToInt(place).sorted().toArray();
         if (IntStream.range(0, numbers.length).anyMatch(i -> numbers[i] != Math.min(numbers[0], 1) + i)) {
             LOG.warn(
                     "{}: the numbers of its classes are not consecutive; outputs number them in the same order, without gaps",
                     file);
         }
-        return entries.stream()
-                .sorted(Comparator.comparingInt(entry -> Integer.parseInt(number.apply(entry))))
-                .map(name)
-                .toList();
+        return entries.stream().sorted(Comparator.comparingInt(place)).map(name).toList();
     }
 
     /** Without the entries that LabelMe and others reserve for what is no object. */

@@ -17,15 +17,15 @@ public final class DetectorClasses {
 
     private DetectorClasses() {}
 
-    /**
-     * The wanted class for each known class that has one. So a class with the phrases "car" and "truck" joins these two.
-     */
+    /** The wanted class for each known class that has one. So a class with the phrases "car" and "truck" joins these two. */
     public static Map<String, String> match(List<Definition> wanted, List<String> known) {
         Map<String, String> classes = new HashMap<>();
         // A class of the same name comes before one that has it as a phrase.
-        wanted.forEach(one -> matches(one, known)
-                .forEach(
-                        name -> classes.merge(name, one.name(), (first, later) -> later.equals(name) ? later : first)));
+        for (Definition one : wanted) {
+            for (String name : matches(one, known)) {
+                classes.merge(name, one.name(), (first, later) -> later.equals(name) ? later : first);
+            }
+        }
         return classes;
     }
 

@@ -21,9 +21,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -47,8 +47,6 @@ public final class TrackEmbeddings {
     private final List<Keyed> tracks;
 
     private record Keyed(StepKey key, List<TrackMask> views) {}
-
-    private record View(Keyed track, TrackMask mask) {}
 
     public TrackEmbeddings(ArtifactStore store, VideoResult video, Encoder encoder) {
         this(store, video.info(), views(store, video), encoder);
@@ -96,33 +94,41 @@ public final class TrackEmbeddings {
 
     /** Computes and stores those that are missing. */
     public void compute(Supplier<FrameSource> video, StepProgress progress) {
+        compute(video, progress, BATCH);
+    }
+
+    /** @param together how many tracks are embedded without a word to {@code progress} */
+    public void compute(Supplier<FrameSource> video, StepProgress progress, int together) {
         List<Keyed> missing = missing()
                 .sorted(Comparator.comparingInt(track -> track.views().get(0).frame()))
                 .toList();
         for (List<Keyed> batch : Lists.partition(missing, BATCH)) {
             Map<Keyed, List<ObjectCrop>> crops = crops(batch, video, progress);
-            List<Embedding> embeddings =
-                    encoder.embedEach(batch.stream().map(crops::get).toList());
-            for (int i = 0; i < batch.size(); i++) {
-                StoredJson.keep(store, batch.get(i).key().hex(), embeddings.get(i));
+            for (List<Keyed> part : Lists.partition(batch, together)) {
+                List<Embedding> embeddings =
+                        encoder.embedEach(part.stream().map(crops::get).toList());
+                for (int i = 0; i < part.size(); i++) {
+                    StoredJson.keep(store, part.get(i).key().hex(), embeddings.get(i));
+                }
+                progress.finished(0);
             }
-            progress.finished(0);
         }
     }
 
     private static Map<Keyed, List<ObjectCrop>> crops(
             List<Keyed> batch, Supplier<FrameSource> video, StepProgress progress) {
-        Map<Integer, List<View>> byFrame = batch.stream()
-                .flatMap(track -> track.views().stream().map(mask -> new View(track, mask)))
-                .collect(Collectors.groupingBy(view -> view.mask().frame(), TreeMap::new, Collectors.toList()));
+        Set<Integer> shown = new TreeSet<>();
+        batch.forEach(track -> track.views().forEach(view -> shown.add(view.frame())));
         Map<Keyed, List<ObjectCrop>> crops = new HashMap<>();
         try (FrameSource frames = video.get()) {
-            byFrame.forEach((index, views) -> {
+            for (int index : shown) {
                 RgbImage frame = frames.read(index);
-                views.forEach(view -> crops.computeIfAbsent(view.track(), track -> new ArrayList<>())
-                        .add(ObjectCrop.of(frame, view.mask().mask())));
+                for (Keyed track : batch) {
+                    List<ObjectCrop> own = crops.computeIfAbsent(track, none -> new ArrayList<>());
+                    TrackMask.at(track.views(), index).ifPresent(view -> own.add(ObjectCrop.of(frame, view.mask())));
+                }
                 progress.finished(0);
-            });
+            }
         }
         return crops;
     }

@@ -53,12 +53,13 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             ClassEmbeddings classes = new ClassEmbeddings(store, config.classes(), encoder);
             TrackEmbeddings tracks = new TrackEmbeddings(store, video, encoder);
-            List<ArtifactRef> sources = Stream.of(
-                            List.of(video.tracks(), classes.definitions()), classes.stored(), tracks.stored())
-                    .flatMap(List::stream)
-                    .toList();
+            List<ArtifactRef> sources = new ArrayList<>(List.of(video.tracks(), classes.definitions()));
+            sources.addAll(classes.stored());
+            sources.addAll(tracks.stored());
+            Sha256 digest = new Sha256();
+            sources.forEach(artifact -> digest.text(artifact.sha256()));
             StepKey plain = key(STEP, video)
-                    .input(digest(sources))
+                    .input(digest.hex())
                     .input("at least " + config.classes().minSimilarity() + ", keep " + keepsUnnamed());
             StepKey key = config.plan().keepsClasses() || keepsIds()
                     ? plain.input("keep classes " + config.plan().keepsClasses() + ", ids " + keepsIds())
@@ -101,12 +102,6 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
                 .config(config.matching());
     }
 
-    private static String digest(List<ArtifactRef> artifacts) {
-        Sha256 digest = new Sha256();
-        artifacts.forEach(artifact -> digest.text(artifact.sha256()));
-        return digest.hex();
-    }
-
     /** The stored result, unless a part of it was lost. */
     private Optional<ArtifactRef> find(StepKey key) {
         return store.find(key.hex()).filter(any -> PARTS.stream().allMatch(part -> store.has(key.hex() + part)));
@@ -131,18 +126,14 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
         }
         VideoResult replaced = VideoTracks.replace(
                 store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty());
-        Named named = new Named(
-                replaced.tracks(),
-                replaced.segments(),
-                replaced.maskCount(),
-                tracks.size(),
-                replaced.segmentCount(),
-                JsonLines.store(store, kept),
-                found.size() - tracks.size());
-        List<ArtifactRef> parts = List.of(named.tracks(), named.segments(), named.embeddings());
+        List<ArtifactRef> parts = List.of(replaced.tracks(), replaced.segments(), JsonLines.store(store, kept));
         for (int i = 0; i < parts.size(); i++) {
             store.link(key.hex() + PARTS.get(i), parts.get(i));
         }
+        int masks = replaced.maskCount();
+        int leftOut = found.size() - tracks.size();
+        Named named = new Named(
+                parts.get(0), parts.get(1), masks, tracks.size(), replaced.segmentCount(), parts.get(2), leftOut);
         return StoredJson.keep(store, key.hex(), named);
     }
 

@@ -1,5 +1,8 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -7,7 +10,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
@@ -16,11 +19,11 @@ import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,7 +35,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +59,8 @@ public final class CheckedTracks {
     /** By the name of their file without its ending. */
     private final Map<String, Stored> stored = new TreeMap<>();
 
-    private final Map<String, List<String>> byDigest = new HashMap<>();
+    /** The names of the files of each video, in alphabetical order. */
+    private final SetMultimap<String, String> byDigest = TreeMultimap.create();
     /** In the order of writing: a track that moves to another file is in that one before it leaves its own. */
     private final Map<String, CorrectionFile> unwritten = new LinkedHashMap<>();
 
@@ -70,13 +76,9 @@ public final class CheckedTracks {
     /** What is held in memory of a file. */
     private record Stored(Video video, Instant modified, Set<String> classes) {}
 
-    /**
-     * A video before and after its corrections.
-     *
-     * @param tracks the numbers of the checked ones
-     */
+    /** A video before and after its corrections, with the class of each checked track by its number. */
     private record Applied(
-            VideoResult found, MatchingConfig matching, VideoResult result, Set<Integer> tracks, Set<String> classes) {}
+            VideoResult found, MatchingConfig matching, VideoResult result, Map<Integer, String> names) {}
 
     /**
      * @param output URI of the output folder, or of where a run stages its outputs
@@ -97,18 +99,15 @@ public final class CheckedTracks {
                 continue;
             }
             CorrectionFile content = read(name);
-            Video video = content.video();
-            if (video == null) {
+            if (content.video() == null) {
                 // The run.json beside an earlier format still says which video had this id.
                 labelled = labelled == null ? labelledVideos() : labelled;
                 put(name, labelled.getOrDefault(name, Video.UNKNOWN), content.corrections());
             } else {
-                note(name, video, entry.modified(), content.tracks());
+                note(name, content.video(), entry.modified(), content.tracks());
             }
         }
-        classes = entries.isEmpty()
-                ? ClassList.NONE
-                : ClassList.read(files, folder).orElse(ClassList.NONE);
+        classes = entries.isEmpty() ? ClassList.NONE : ClassList.read(files, folder);
         writtenClasses = classes;
     }
 
@@ -133,29 +132,28 @@ public final class CheckedTracks {
         Map<String, List<SourceVideo>> byId = videos.stream().collect(Collectors.groupingBy(SourceVideo::videoId));
         Map<String, List<SourceVideo>> byDigest = videos.stream().collect(Collectors.groupingBy(SourceVideo::digest));
         Map<String, Location> named = new TreeMap<>();
-        files.list(
-                output.resolve(OutputNames.CHECKED),
-                entry -> name(entry).ifPresent(name -> named.put(name, entry.location())));
-        named.forEach((name, place) -> CorrectionFile.read(files, place)
-                .filter(file -> !file.tracks().isEmpty() || !file.removed().isEmpty())
-                .ifPresent(file -> (file.video() == null
-                                ? byId.getOrDefault(name, List.of())
-                                : byDigest.getOrDefault(file.video().digest(), List.of()))
-                        .forEach(video -> consumer.accept(video, file.corrections()))));
+        Location folder = output.resolve(OutputNames.CHECKED);
+        files.list(folder, entry -> name(entry).ifPresent(name -> named.put(name, entry.location())));
+        named.forEach((name, place) -> CorrectionFile.read(files, place).ifPresent(file -> {
+            Video madeOn = file.video();
+            List<SourceVideo> own = madeOn == null ? byId.get(name) : byDigest.get(madeOn.digest());
+            if (own != null && !(file.tracks().isEmpty() && file.removed().isEmpty())) {
+                own.forEach(video -> consumer.accept(video, file.corrections()));
+            }
+        }));
     }
 
     /** Copies the corrections of an output folder to another one, without the masks that nobody has vouched for. */
     public static void copyTaught(FileSystem files, Location from, Location to) {
         files.list(from.resolve(OutputNames.CHECKED), entry -> {
-            Location copy =
-                    to.resolve(OutputNames.CHECKED).resolve(entry.location().name());
+            Location file = entry.location();
+            Location copy = to.resolve(OutputNames.CHECKED).resolve(file.name());
             if (name(entry).isPresent()) {
-                CorrectionFile.read(files, entry.location())
-                        .ifPresent(file -> new CorrectionFile(
-                                        file.video(), file.corrections().taught())
-                                .write(files, copy));
+                Optional<CorrectionFile> all = CorrectionFile.read(files, file);
+                all.ifPresent(
+                        one -> new CorrectionFile(one.video(), one.corrections().taught()).write(files, copy));
             } else if (!entry.folder() && !copy.name().startsWith(".")) {
-                files.copy(entry.location(), copy);
+                files.copy(file, copy);
             }
         });
     }
@@ -172,11 +170,8 @@ public final class CheckedTracks {
 
     private void note(String name, Video video, Instant modified, List<CheckedTrack> tracks) {
         Set<String> used = tracks.stream().map(CheckedTrack::category).collect(Collectors.toSet());
-        Stored before = stored.put(name, new Stored(video, modified, used));
-        if (before == null || !before.video().digest().equals(video.digest())) {
-            byDigest.computeIfAbsent(video.digest(), digest -> new ArrayList<>())
-                    .add(name);
-        }
+        stored.put(name, new Stored(video, modified, used));
+        byDigest.put(video.digest(), name);
     }
 
     private CorrectionFile read(String name) {
@@ -186,8 +181,8 @@ public final class CheckedTracks {
                 .orElseThrow(() -> FlowCutException.badInput(file, "missing"));
     }
 
-    private List<String> files(VideoInfo video) {
-        return byDigest.getOrDefault(video.digest(), List.of());
+    private Set<String> files(VideoInfo video) {
+        return byDigest.get(video.digest());
     }
 
     /** The names of a video's file: its id, or a longer one where the file of another video has that. */
@@ -205,10 +200,10 @@ public final class CheckedTracks {
         return named(video).or(() -> {
             List<VideoInfo> copies = parts.copiesOf(video);
             boolean alone = copies.size() == parts.of(video).size();
-            return copies.stream()
-                    .flatMap(copy -> named(copy).stream())
-                    .min(Comparator.naturalOrder())
-                    .or(() -> files(video).stream().filter(name -> alone).min(Comparator.naturalOrder()));
+            Stream<String> ofCopies =
+                    copies.stream().flatMap(copy -> named(copy).stream()).sorted();
+            return Stream.concat(ofCopies, alone ? files(video).stream() : Stream.empty())
+                    .findFirst();
         });
     }
 
@@ -232,14 +227,11 @@ public final class CheckedTracks {
         }
         Map<String, Corrections> others = new TreeMap<>();
         names.forEach(name -> others.put(name, read(name).corrections()));
-        return new SharedCorrections(
-                own.map(name -> read(name).corrections()),
-                others,
-                (file, masks) -> parts.coverage(video).meets(masks)
-                        // A track that no part would show is not lost from sight.
-                        || (owner(file, video).isEmpty()
-                                && parts.of(video).stream()
-                                        .noneMatch(part -> parts.coverage(part).meets(masks))));
+        // A track that no part would show is not lost from sight.
+        BiPredicate<String, List<TrackMask>> belongs = (file, masks) -> parts.meets(video, masks)
+                || (owner(file, video).isEmpty()
+                        && parts.of(video).stream().noneMatch(part -> parts.meets(part, masks)));
+        return new SharedCorrections(own.map(name -> read(name).corrections()), others, belongs);
     }
 
     /** The corrections of a video, which may be none. */
@@ -260,7 +252,7 @@ public final class CheckedTracks {
     /** Whether {@link #applyQuickly} found the present corrections of a video at some time. */
     public boolean wereFoundQuickly(VideoInfo video, Instant time) {
         String id = video.source().videoId();
-        return files(video).equals(List.of(id))
+        return files(video).equals(Set.of(id))
                 && Objects.requireNonNull(stored.get(id)).modified().isBefore(time);
     }
 
@@ -273,25 +265,19 @@ public final class CheckedTracks {
         Map<VideoInfo, SharedCorrections> before = new HashMap<>();
         edited.keySet().forEach(video -> before.put(video, shared(video)));
         edited.forEach((video, corrections) -> {
-            Set<Integer> edges = Stream.of(
-                            video.labelled().first(), video.labelled().end())
-                    .filter(edge -> edge > 0 && edge < video.frames())
-                    .collect(Collectors.toSet());
+            LabelledFrames labelled = video.labelled();
+            Set<Integer> edges = Sets.newHashSet(labelled.first(), labelled.end());
+            edges.removeIf(edge -> edge <= 0 || edge >= video.frames());
             List<String> names = names(video);
-            put(
-                    own(video).orElse(names.get(stored.containsKey(names.get(0)) ? 1 : 0)),
-                    Video.of(video),
-                    Objects.requireNonNull(before.get(video)).ownOf(corrections, edges));
+            String name = own(video).orElse(names.get(stored.containsKey(names.get(0)) ? 1 : 0));
+            put(name, Video.of(video), Objects.requireNonNull(before.get(video)).ownOf(corrections, edges));
         });
         before.forEach((video, shared) -> {
             for (String file : shared.otherFiles()) {
                 Corrections now = read(file).corrections();
-                Optional<Coverage> part = owner(file, video).map(parts::coverage);
-                Corrections after = shared.otherOf(
-                        file,
-                        now,
-                        Objects.requireNonNull(edited.get(video)),
-                        masks -> part.map(one -> one.meets(masks)).orElse(true));
+                Optional<VideoInfo> part = owner(file, video);
+                Predicate<List<TrackMask>> concerns = masks -> part.isEmpty() || parts.meets(part.get(), masks);
+                Corrections after = shared.otherOf(file, now, Objects.requireNonNull(edited.get(video)), concerns);
                 if (!after.equals(now)) {
                     put(file, Objects.requireNonNull(stored.get(file)).video(), after);
                 }
@@ -335,10 +321,8 @@ public final class CheckedTracks {
     public List<String> classesAfter(List<String> listed, boolean keepsUnnamed) {
         Set<String> used = used();
         boolean unnamed = used.remove(Corrections.OBJECT) || keepsUnnamed;
-        return new ClassList(listed)
-                .and(used)
-                .and(unnamed ? ClassList.NONE.classes() : List.of())
-                .classes();
+        ClassList named = new ClassList(listed).and(used);
+        return (unnamed ? named.and(ClassList.NONE.classes()) : named).classes();
     }
 
     private Set<String> used() {
@@ -375,22 +359,19 @@ public final class CheckedTracks {
         if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
             List<Track> tracks = VideoTracks.read(store, video).tracks();
             Corrections corrections = fitting(of(video.info()), video).on(tracks);
-            known = new Applied(
-                    video,
-                    matching,
-                    VideoTracks.replace(store, video, corrections.apply(tracks), matching, video.naming()),
-                    Corrections.numbers(corrections.tracks()),
-                    corrections.tracks().stream().map(CheckedTrack::category).collect(Collectors.toSet()));
+            VideoResult result = VideoTracks.replace(store, video, corrections.apply(tracks), matching, video.naming());
+            Map<Integer, String> names = new HashMap<>();
+            corrections.tracks().forEach(one -> names.put(one.id(), one.category()));
+            known = new Applied(video, matching, result, names);
             applied.put(id, known);
         }
         return known;
     }
 
     private static Corrections fitting(Corrections corrections, VideoResult video) {
-        String id = video.videoId();
         if (!corrections.fit(video.info())) {
-            throw FlowCutException.badInput(
-                    OutputNames.CHECKED, "the corrections of " + id + " have masks that are not of its size or length");
+            String cause = "the corrections of " + video.videoId() + " have masks that are not of its size or length";
+            throw FlowCutException.badInput(OutputNames.CHECKED, cause);
         }
         return corrections;
     }
@@ -412,7 +393,7 @@ public final class CheckedTracks {
                 return other;
             }
             Applied corrected = applied(video, matching);
-            appliedClasses.addAll(corrected.classes());
+            appliedClasses.addAll(corrected.names().values());
             return Optional.of(corrected.result());
         });
     }
@@ -425,7 +406,7 @@ public final class CheckedTracks {
     /** Whether a track that {@link #applyToAll} gave a video is a checked one. */
     public boolean isChecked(VideoInfo video, int track) {
         Applied corrected = applied.get(video.source().videoId());
-        return corrected != null && corrected.tracks().contains(track);
+        return corrected != null && corrected.names().containsKey(track);
     }
 
     /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */
@@ -445,11 +426,11 @@ public final class CheckedTracks {
     public List<String> unapplied() {
         List<String> warnings = new ArrayList<>();
         stored.forEach((name, file) -> {
-            if (!appliedDigests.contains(file.video().digest())) {
-                String cause = file.video().equals(Video.UNKNOWN)
+            Video video = file.video();
+            if (!appliedDigests.contains(video.digest())) {
+                String cause = video.equals(Video.UNKNOWN)
                         ? "nothing tells which video they were made on; import their CVAT file again"
-                        : "no labelled video has the content that "
-                                + file.video().uri() + " had";
+                        : "no labelled video has the content that " + video.uri() + " had";
                 warnings.add(OutputNames.CHECKED + "/" + name + ENDING + ": the corrections are kept but not applied: "
                         + cause);
             }

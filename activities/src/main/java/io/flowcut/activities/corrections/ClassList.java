@@ -26,15 +26,16 @@ record ClassList(List<String> classes) {
         classes = List.copyOf(new LinkedHashSet<>(classes));
     }
 
-    static Optional<ClassList> read(FileSystem files, Location folder) {
+    static ClassList read(FileSystem files, Location folder) {
         Location file = folder.resolve(FILE);
-        return files.read(file).map(content -> {
-            try {
-                return Json.COMPACT.readValue(content, ClassList.class).and(NONE.classes);
-            } catch (IOException e) {
-                throw badInput(file, "not a list of classes, such as {\"classes\": [\"car\", \"object\"]}");
-            }
-        });
+        Optional<byte[]> content = files.read(file);
+        try {
+            return content.isEmpty()
+                    ? NONE
+                    : Json.COMPACT.readValue(content.get(), ClassList.class).and(NONE.classes);
+        } catch (IOException e) {
+            throw badInput(file, "not a list of classes, such as {\"classes\": [\"car\", \"object\"]}");
+        }
     }
 
     void write(FileSystem files, Location folder) {

@@ -1,8 +1,8 @@
 package io.flowcut.activities.corrections;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.corrections.NearbyTracks.Near;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
@@ -13,11 +13,12 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -66,6 +67,14 @@ public record Corrections(
             this(track, category, layers, "");
         }
 
+        int id() {
+            return track.id();
+        }
+
+        List<TrackMask> masks() {
+            return track.masks();
+        }
+
         /** The masks that a person drew or vouched for. Only these may teach a model. */
         public List<TrackMask> own() {
             return track.masks().stream().filter(mask -> mask.score() == 1).toList();
@@ -75,12 +84,10 @@ public record Corrections(
             return !openOn.isEmpty();
         }
 
-        /** Masks that a person checked have the score 1. */
-        static CheckedTrack of(
-                int id, NavigableMap<Integer, Rle> masks, String category, Map<Integer, Integer> layers) {
-            List<TrackMask> sure = masks.entrySet().stream()
-                    .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), 1))
-                    .toList();
+        /** Masks that a person checked have the score 1. They come in the order of their frames. */
+        static CheckedTrack of(int id, Map<Integer, Rle> masks, String category, Map<Integer, Integer> layers) {
+            List<TrackMask> sure = new ArrayList<>();
+            masks.forEach((frame, mask) -> sure.add(new TrackMask(frame, mask, 1)));
             return new CheckedTrack(new Track(id, 1, sure), category, layers);
         }
 
@@ -88,11 +95,6 @@ public record Corrections(
         Track named() {
             TrackClass given = category.equals(OBJECT) ? null : new TrackClass(category, null);
             return new Track(track.id(), track.score(), track.masks(), given);
-        }
-
-        /** A track on layer 0. */
-        public CheckedTrack(Track track, String category) {
-            this(track, category, Map.of());
         }
     }
 
@@ -112,33 +114,27 @@ public record Corrections(
     /** Earlier versions stored the pieces of a cut track one by one, with the same number. */
     private static List<CheckedTrack> distinct(List<CheckedTrack> stored) {
         Map<Integer, CheckedTrack> distinct = new LinkedHashMap<>();
-        int free = stored.stream().mapToInt(one -> one.track().id()).max().orElse(0) + 1;
+        int last = stored.stream().mapToInt(CheckedTrack::id).max().orElse(0);
         for (CheckedTrack one : stored) {
-            Track track = one.track();
-            CheckedTrack other = distinct.get(track.id());
-            if (other == null) {
-                distinct.put(track.id(), one);
-            } else if (Pieces.fit(Pieces.byFrame(other.track().masks()), Pieces.byFrame(track.masks()))) {
-                distinct.put(track.id(), new CheckedTrack(joined(other.track(), track), other.category()));
-            } else {
-                distinct.put(free, new CheckedTrack(new Track(free, track.score(), track.masks()), one.category()));
-                free++;
+            CheckedTrack other = distinct.putIfAbsent(one.id(), one);
+            if (other != null && Pieces.fit(Pieces.byFrame(other.masks()), Pieces.byFrame(one.masks()))) {
+                Map<Integer, TrackMask> masks = new TreeMap<>();
+                one.masks().forEach(mask -> masks.put(mask.frame(), mask));
+                other.masks().forEach(mask -> masks.put(mask.frame(), mask));
+                Track joined = new Track(one.id(), other.track().score(), List.copyOf(masks.values()));
+                distinct.put(one.id(), new CheckedTrack(joined, other.category(), Map.of()));
+            } else if (other != null) {
+                Track apart = new Track(++last, one.track().score(), one.masks());
+                distinct.put(last, new CheckedTrack(apart, one.category(), Map.of()));
             }
         }
         return List.copyOf(distinct.values());
     }
 
-    private static Track joined(Track track, Track piece) {
-        Map<Integer, TrackMask> masks = new TreeMap<>();
-        piece.masks().forEach(mask -> masks.put(mask.frame(), mask));
-        track.masks().forEach(mask -> masks.put(mask.frame(), mask));
-        return new Track(track.id(), track.score(), List.copyOf(masks.values()));
-    }
-
     /** The labels of a video: {@link #merge}, without what {@link Occlusion} hides. */
     public List<Track> apply(List<Track> found) {
         Corrections present = on(found);
-        return Lineage.carry(present.visible(present.mergeAsStored(found)), List.of(found));
+        return Lineage.carry(new Occlusion(present.tracks).process(present.mergeAsStored(found)), List.of(found));
     }
 
     /** The same, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */
@@ -154,16 +150,14 @@ public record Corrections(
         all.removeAll(open);
         Set<Integer> staying = numbers(all);
         // What a person marked outweighs what they deleted, which may have been a poor track of the same object.
-        List<Track> free = new Corrections(all, List.of(), left, edges)
-                .mergeAsStored(found).stream()
-                        .filter(track -> !staying.contains(track.id()) && !left.contains(digest(track.masks())))
-                        .toList();
+        List<Track> free = new Corrections(all, List.of(), left, edges).mergeAsStored(found);
+        free.removeIf(track -> staying.contains(track.id()) || isLeft(track.masks()));
         all.addAll(OpenTracks.continued(open, free, labelling));
         return new Corrections(all, removed, left, edges);
     }
 
     static Set<Integer> numbers(List<CheckedTrack> tracks) {
-        return tracks.stream().map(one -> one.track().id()).collect(Collectors.toCollection(HashSet::new));
+        return tracks.stream().map(CheckedTrack::id).collect(Collectors.toCollection(HashSet::new));
     }
 
     static String labelling(List<Track> found) {
@@ -176,7 +170,7 @@ public record Corrections(
     Corrections taught() {
         List<CheckedTrack> own = tracks.stream()
                 .filter(one -> !one.own().isEmpty())
-                .map(one -> new CheckedTrack(new Track(one.track().id(), 1, one.own()), one.category(), one.layers()))
+                .map(one -> new CheckedTrack(new Track(one.id(), 1, one.own()), one.category(), one.layers()))
                 .toList();
         return new Corrections(own, deleted(), left, edges);
     }
@@ -187,25 +181,20 @@ public record Corrections(
     }
 
     private List<Track> mergeAsStored(List<Track> found) {
-        NearbyTracks<Track> classed = new NearbyTracks<>(
-                found.stream().filter(track -> track.named() != null).toList(), Track::masks);
-        NearbyTracks<CheckedTrack> checked =
-                new NearbyTracks<>(tracks, one -> one.track().masks());
+        NearbyTracks<Track> classed = new NearbyTracks<>(found, one -> one.named() == null ? List.of() : one.masks());
+        NearbyTracks<CheckedTrack> checked = new NearbyTracks<>(tracks, CheckedTrack::masks);
         NearbyTracks<List<TrackMask>> gone = new NearbyTracks<>(removed, masks -> masks);
-        List<Track> all =
-                new ArrayList<>(tracks.stream().map(one -> named(one, classed)).toList());
-        Set<Integer> ids = new HashSet<>(all.stream().map(Track::id).toList());
+        List<Track> all = new ArrayList<>(ComputedList.of(tracks, one -> named(one, classed)));
+        Set<Integer> ids = numbers(tracks);
         List<Track> homeless = new ArrayList<>();
         for (Track track : found) {
             unreplaced(track, checked, gone).forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
         }
         // Open tracks take many numbers of a new labelling. The lowest free ones would change with each deletion.
-        int beyond = tracks.stream().anyMatch(CheckedTrack::staysOpen)
-                ? found.stream().mapToInt(Track::id).max().orElse(0)
-                : 0;
-        homeless.forEach(
-                track -> all.add(track.numbered(ids.add(beyond + track.id()) ? beyond + track.id() : free(ids))));
-        all.sort((a, b) -> Integer.compare(a.id(), b.id()));
+        boolean open = tracks.stream().anyMatch(CheckedTrack::staysOpen);
+        int beyond = open ? found.stream().mapToInt(Track::id).max().orElse(0) : 0;
+        homeless.forEach(one -> all.add(one.numbered(ids.add(beyond + one.id()) ? beyond + one.id() : free(ids))));
+        all.sort(Comparator.comparingInt(Track::id));
         return all;
     }
 
@@ -215,21 +204,17 @@ public record Corrections(
      */
     private List<Track> unreplaced(
             Track track, NearbyTracks<CheckedTrack> checked, NearbyTracks<List<TrackMask>> gone) {
-        if (left.contains(digest(track.masks()))) {
+        if (isLeft(track.masks())) {
             return List.of(track);
         }
-        Map<Long, List<TrackMask>> pieces = track.masks().stream()
-                .collect(Collectors.groupingBy(
-                        mask -> edges.stream()
-                                .filter(edge -> edge <= mask.frame())
-                                .count(),
-                        TreeMap::new,
-                        Collectors.toList()));
+        Map<Long, List<TrackMask>> pieces = new TreeMap<>();
+        for (TrackMask mask : track.masks()) {
+            long passed = edges.stream().filter(edge -> edge <= mask.frame()).count();
+            pieces.computeIfAbsent(passed, none -> new ArrayList<>()).add(mask);
+        }
         Set<String> names = new HashSet<>();
         List<List<TrackMask>> kept = pieces.values().stream()
-                .map(piece -> left.contains(digest(piece))
-                        ? piece
-                        : unreplaced(piece, checked.of(piece), gone.of(piece), names))
+                .map(piece -> isLeft(piece) ? piece : unreplaced(piece, checked, gone, names))
                 .filter(piece -> !piece.isEmpty())
                 .toList();
         if (kept.stream().mapToInt(List::size).sum() == track.masks().size()) {
@@ -245,61 +230,41 @@ public record Corrections(
 
     /** @param names gets the classes of the checked tracks of the same object */
     private List<TrackMask> unreplaced(
-            List<TrackMask> piece,
-            List<Near<CheckedTrack>> near,
-            List<Near<List<TrackMask>>> removedNear,
-            Set<String> names) {
-        List<SampledTrack> same = new ArrayList<>();
-        for (Near<CheckedTrack> checked : near) {
-            if (checked.sampled().isSame(piece)) {
-                same.add(checked.sampled());
-                names.add(checked.track().category());
-            }
-        }
-        List<SampledTrack> gone = removedNear.stream()
-                .map(Near::sampled)
-                .filter(one -> one.isSame(piece))
-                .toList();
+            List<TrackMask> piece, NearbyTracks<CheckedTrack> checked, NearbyTracks<?> gone, Set<String> names) {
+        List<SampledTrack<CheckedTrack>> same = checked.sameAs(piece);
+        List<? extends SampledTrack<?>> taken = gone.sameAs(piece);
+        same.forEach(one -> names.add(one.track().category()));
         IntPredicate replaced = frame -> same.stream().anyMatch(one -> one.has(frame));
-        IntPredicate takenAway = frame -> gone.stream()
+        IntPredicate takenAway = frame -> taken.stream()
                 .flatMap(one -> one.standingFor(frame).stream())
-                .anyMatch(mask -> !replaced.test(mask.getKey()));
-        List<TrackMask> rest = piece.stream()
-                .filter(mask -> !replaced.test(mask.frame()) && !takenAway.test(mask.frame()))
-                .filter(mask -> near.stream().noneMatch(one -> one.sampled().shows(mask)))
-                .toList();
-        boolean deleted = same.isEmpty()
-                && !gone.isEmpty()
-                && piece.size() <= LONGER * (piece.size() - rest.size())
-                && !left.contains(digest(rest));
-        return deleted ? List.of() : rest;
+                .anyMatch(mask -> !replaced.test(mask.frame()));
+        List<TrackMask> rest = checked.without(piece);
+        rest.removeIf(mask -> replaced.test(mask.frame()) || takenAway.test(mask.frame()));
+        boolean mostlyGone =
+                same.isEmpty() && !taken.isEmpty() && piece.size() <= LONGER * (piece.size() - rest.size());
+        return mostlyGone && !isLeft(rest) ? List.of() : rest;
+    }
+
+    private boolean isLeft(List<TrackMask> masks) {
+        return left.contains(digest(masks));
     }
 
     /** A person's name always wins. Where they gave none, the track has the class that was found for the same object. */
     private static Track named(CheckedTrack checked, NearbyTracks<Track> found) {
-        Track track = checked.track();
-        List<Near<Track>> near = checked.category().equals(OBJECT) ? found.of(track.masks()) : List.of();
-        if (near.isEmpty()) {
-            return checked.named();
+        Track track = checked.named();
+        if (track.named() != null) {
+            return track;
         }
-        SampledTrack sampled = new SampledTrack(track.masks());
-        return near.stream()
-                .map(Near::track)
-                .filter(other -> sampled.isSame(other.masks()))
-                .findFirst()
-                .map(other -> new Track(track.id(), track.score(), track.masks(), other.named()))
-                .orElseGet(checked::named);
-    }
-
-    /** What is seen of merged tracks; one that is hidden in all its frames is left out. */
-    List<Track> visible(List<Track> merged) {
-        return new Occlusion(tracks).process(merged);
+        SampledTrack<Track> own = new SampledTrack<>(track, track.masks());
+        Stream<Track> near = found.of(track.masks()).stream().map(SampledTrack::track);
+        Optional<Track> same = near.filter(other -> own.isSame(other.masks())).findFirst();
+        return new Track(
+                track.id(), track.score(), track.masks(), same.map(Track::named).orElse(null));
     }
 
     /** The tracks that people deleted and put nothing in the place of: no checked track shows their object. */
     public List<List<TrackMask>> deleted() {
-        MasksByFrame<CheckedTrack> checked =
-                new MasksByFrame<>(tracks, one -> one.track().masks());
+        MasksByFrame<CheckedTrack> checked = new MasksByFrame<>(tracks, CheckedTrack::masks);
         Predicate<TrackMask> shown = mask -> checked.at(mask.frame()).stream()
                 .anyMatch(seen ->
                         mask.mask().liesMostlyIn(seen.pixels()) || seen.pixels().liesMostlyIn(mask.mask()));
@@ -308,7 +273,7 @@ public record Corrections(
 
     /** Whether all masks lie within a video. */
     boolean fit(VideoInfo video) {
-        return Stream.concat(tracks.stream().map(checked -> checked.track().masks()), removed.stream())
+        return Stream.concat(tracks.stream().map(CheckedTrack::masks), removed.stream())
                 .flatMap(List::stream)
                 .allMatch(mask -> mask.frame() < video.frames()
                         && mask.mask().width() == video.width()
@@ -317,8 +282,7 @@ public record Corrections(
 
     /** Whether these were made on some labels: a track that people left or removed is among them, mask for mask. */
     boolean wereMadeOn(List<Track> found) {
-        return found.stream()
-                .anyMatch(track -> left.contains(digest(track.masks())) || removed.contains(track.masks()));
+        return found.stream().map(Track::masks).anyMatch(masks -> isLeft(masks) || removed.contains(masks));
     }
 
     /** Takes the lowest number that no track has. */

@@ -17,24 +17,20 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Finds out what a person changed in tracks that {@link CvatExport} wrote. */
-public final class CvatImport {
+public record CvatImport(Path path, CvatFile file, Set<Option> options) {
     /** What review calls tracks that a person should look at. */
     public static final String CHECK = ClassNames.CHECK;
 
     /** From this mean IoU on, the tracks of a task are labels of the same video as the present ones. */
     public static final double SAME_VIDEO = 0.5;
-
-    private final Path path;
-    private final CvatFile file;
-    private final Set<Option> options;
 
     /** How a file is taken. */
     public enum Option {
@@ -51,12 +47,6 @@ public final class CvatImport {
     /** @throws FlowCutException of type BadInput that names the place when it cannot be understood */
     public CvatImport(Path path) {
         this(path, CvatFile.read(path), Set.of());
-    }
-
-    private CvatImport(Path path, CvatFile file, Set<Option> options) {
-        this.path = path;
-        this.file = file;
-        this.options = options;
     }
 
     /** The same file with one more option, if that is wanted. */
@@ -145,30 +135,26 @@ public final class CvatImport {
         boolean foreign = known.areForeignTo(task);
         // A name does not tell: cameras reuse theirs.
         if (foreign && !sure && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
-            throw badInput(
-                    path,
-                    "has none of the polygons that export writes of " + video.videoId()
-                            + " today; if it belongs there all the same, say --video " + video.videoId());
+            String cause = "has none of the polygons that export writes of " + video.videoId() + " today";
+            throw badInput(path, cause + "; if it belongs there all the same, say --video " + video.videoId());
+        }
+        CvatMatching matching = new CvatMatching(task, video, known, ofOtherParts);
+        List<CvatObject> all = matching.objects();
+        List<CvatObject> objects = new ArrayList<>(all);
+        if (foreign && task.exported() && !has(Option.APPROVE)) {
+            // Of earlier tracks, it is not known which labels were the model's.
+            objects.removeIf(one -> one.looksUntouched()
+                    && (has(Option.NAMED_TRACKS)
+                            || category(one.label(), Corrections.OBJECT).equals(Corrections.OBJECT)));
         }
         Set<Integer> checked = Corrections.numbers(earlier.tracks());
-        CvatMatching matching = new CvatMatching(
-                task, video, known, new CvatMatching.Later(checked, ofOtherParts, has(Option.OVERWRITE)));
-        List<CvatObject> all = matching.objects();
-        List<CvatObject> objects = all.stream()
-                .filter(object -> !(foreign && task.exported() && object.looksUntouched())
-                        // Of earlier tracks, it is not known which labels were the model's.
-                        || has(Option.APPROVE)
-                        || (!has(Option.NAMED_TRACKS)
-                                && !category(Optional.of(object.label()), Optional.empty())
-                                        .equals(Corrections.OBJECT)))
-                .toList();
-        List<Match> matches = matching.process(objects, foreign);
+        List<Match> matches = matching.process(objects, foreign, checked, has(Option.OVERWRITE));
         return corrections(matches, known, earlier, all.size() - objects.size(), matching.kept());
     }
 
     private Result corrections(List<Match> matches, KnownTracks known, Corrections earlier, int outdated, int kept) {
-        Map<Integer, CheckedTrack> checkedBefore = earlier.tracks().stream()
-                .collect(Collectors.toMap(checked -> checked.track().id(), checked -> checked));
+        Map<Integer, CheckedTrack> checkedBefore = new HashMap<>();
+        earlier.tracks().forEach(one -> checkedBefore.put(one.id(), one));
         List<CheckedTrack> checked = new ArrayList<>();
         List<List<TrackMask>> removed = new ArrayList<>(earlier.removed());
         Set<String> left = new HashSet<>();
@@ -179,14 +165,12 @@ public final class CvatImport {
         List<Integer> deletedChecked = new ArrayList<>();
         for (Match match : matches) {
             Optional<Track> before = match.before();
-            Optional<CheckedTrack> earlierCheck =
-                    before.flatMap(track -> Optional.ofNullable(checkedBefore.get(track.id())));
-            String category = category(match.label(), earlierCheck);
-            boolean same = before.filter(track -> Pieces.areEqual(track.masks(), match.masks()))
-                    .isPresent();
+            Optional<CheckedTrack> earlierCheck = before.map(track -> checkedBefore.get(track.id()));
+            String given = earlierCheck.map(CheckedTrack::category).orElse(Corrections.OBJECT);
+            String category = match.label().map(label -> category(label, given)).orElse(given);
+            boolean same = before.isPresent() && Pieces.areEqual(before.get().masks(), match.masks());
             boolean renamed = !category.equals(Corrections.OBJECT)
-                    && before.filter(track -> track.className().equals(category))
-                            .isEmpty();
+                    && !before.map(Track::className).equals(Optional.of(category));
             boolean approved = match.label().isPresent() && (has(Option.APPROVE) || renamed);
             // Exports put all on layer 0.
             Map<Integer, Integer> layers = match.layers().isEmpty()
@@ -201,7 +185,7 @@ public final class CvatImport {
             }
             if (match.masks().isEmpty()) {
                 deleted += before.isPresent() ? 1 : 0;
-                earlierCheck.ifPresent(one -> deletedChecked.add(one.track().id()));
+                earlierCheck.ifPresent(one -> deletedChecked.add(one.id()));
                 continue;
             }
             int id = before.map(Track::id).orElseGet(() -> Corrections.free(ids));
@@ -242,14 +226,13 @@ public final class CvatImport {
         return badInput(path, "has " + here + ", but " + video.videoId() + " has " + there);
     }
 
-    private String category(Optional<String> label, Optional<CheckedTrack> earlier) {
-        String before = earlier.map(CheckedTrack::category).orElse(Corrections.OBJECT);
+    /** The class of a track with a label, where people gave it another one before. */
+    private String category(String label, String before) {
         // Review puts "check" in the place of a track's name, and a file may be older than a name.
-        return label.filter(name -> (has(Option.NAMED_TRACKS) || has(Option.CLASSES)) && !name.equals(CHECK))
-                .filter(name -> !name.equals(Corrections.OBJECT)
-                        || has(Option.OVERWRITE)
-                        || (has(Option.CLASSES) && file.labels().contains(before)))
-                .orElse(before);
+        boolean counts = (has(Option.NAMED_TRACKS) || has(Option.CLASSES)) && !label.equals(CHECK);
+        boolean takesBack =
+                has(Option.OVERWRITE) || (has(Option.CLASSES) && file.labels().contains(before));
+        return counts && (takesBack || !label.equals(Corrections.OBJECT)) ? label : before;
     }
 
     /** The class that a label stands for. */

@@ -8,7 +8,9 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.track.VideoTracks;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -28,20 +30,13 @@ import java.util.stream.Stream;
  */
 final class CvatMatching {
     private final CvatTask task;
-    private final VideoTracks video;
     private final KnownTracks present;
     private final CvatFrames frames;
-    private final Later later;
-    private int kept;
 
-    /**
-     * The present tracks that may be newer than the task, by their numbers.
-     *
-     * @param checked all that people checked
-     * @param ofOtherParts those of them that were made in another part of the video
-     * @param overwritten whether the task counts all the same
-     */
-    record Later(Set<Integer> checked, Set<Integer> ofOtherParts, boolean overwritten) {}
+    /** The numbers of the checked tracks that were made in another part of the video. */
+    private final Set<Integer> ofOtherParts;
+
+    private int kept;
 
     /** How many tracks have a shape in a frame, for the frames where any has. */
     private final NavigableMap<Integer, Integer> shapes = new TreeMap<>();
@@ -49,11 +44,10 @@ final class CvatMatching {
     private final Map<Integer, Track> unmatched;
     private final IdentityHashMap<CvatObject, Track> matched = new IdentityHashMap<>();
 
-    CvatMatching(CvatTask task, VideoTracks video, KnownTracks present, Later later) {
+    CvatMatching(CvatTask task, VideoTracks video, KnownTracks present, Set<Integer> ofOtherParts) {
         this.task = task;
-        this.later = later;
-        this.video = video;
         this.present = present;
+        this.ofOtherParts = ofOtherParts;
         frames = task.frames(video);
         task.tracks().forEach(track -> track.shapes().keySet().forEach(frame -> shapes.merge(frame, 1, Integer::sum)));
         unmatched = new TreeMap<>(present.tracks());
@@ -64,14 +58,11 @@ final class CvatMatching {
      *
      * @param label its label in CVAT; empty where the task does not show it
      * @param before the present track that it was
-     * @param masks by frame; none when it was deleted
+     * @param masks in the order of their frames; none when it was deleted
      * @param layers by frame, where it is not 0
      */
     record Match(
-            Optional<String> label,
-            Optional<Track> before,
-            NavigableMap<Integer, Rle> masks,
-            Map<Integer, Integer> layers) {}
+            Optional<String> label, Optional<Track> before, Map<Integer, Rle> masks, Map<Integer, Integer> layers) {}
 
     /**
      * The objects of the task. Tracks with one number are one object, as grouping means in CVAT's exports of instances, unless people gave them
@@ -87,7 +78,7 @@ final class CvatMatching {
             }
         }
         return groups.values().stream()
-                .map(group -> CvatObject.of(group, video, frames, present))
+                .map(group -> CvatObject.of(group, frames, present))
                 .toList();
     }
 
@@ -95,50 +86,38 @@ final class CvatMatching {
      * Some objects of the task, and those present tracks that they lack. Called once.
      *
      * @param foreign whether the task was made of other labels of the video, so that its numbers say nothing, and nobody took away what it lacks
+     * @param checked the numbers of all tracks that people checked, which may be newer than the task
+     * @param overwritten whether the task counts all the same
      */
-    List<Match> process(List<CvatObject> objects, boolean foreign) {
+    List<Match> process(List<CvatObject> objects, boolean foreign, Set<Integer> checked, boolean overwritten) {
+        Collection<Track> free = unmatched.values();
         // What was drawn has no number, and comes back with every further export of the task.
-        match(
-                objects,
-                object -> unmatched.values().stream().filter(track -> Pieces.areEqual(track.masks(), object.masks())));
+        match(objects, one -> free.stream().filter(track -> Pieces.areEqual(track.masks(), one.masks())));
         if (foreign) {
-            match(objects, object -> unmatched.values().stream().filter(track -> isInPlaceOf(object, track)));
+            match(objects, one -> free.stream().filter(track -> isInPlaceOf(one, track)));
         } else {
-            match(
-                    objects,
-                    object -> numbered(object).filter(track -> object.known().containsKey(track.id())));
-            // Who merges, splits or groups tracks in CVAT takes their number away, and corrections may give it to
-            // another track.
-            match(
-                    objects,
-                    object -> object.known().entrySet().stream()
-                            .sorted(Map.Entry.<Integer, Integer>comparingByValue()
-                                    .reversed())
-                            .flatMap(known -> Stream.ofNullable(unmatched.get(known.getKey()))));
-            match(
-                    objects,
-                    object -> numbered(object)
-                            .filter(track -> isInPlaceOf(object, track)
-                                    || (object.outdated().isEmpty()
-                                            && !later.ofOtherParts().contains(track.id()))));
+            match(objects, one -> numbered(one).filter(track -> one.known().containsKey(track.id())));
+            // Who merges, splits or groups tracks in CVAT takes their number away; corrections may give it to another.
+            match(objects, this::mostlyKnown);
+            match(objects, one -> numbered(one).filter(track -> isInPlaceOf(one, track) || mayReplace(one, track)));
         }
         List<Match> matches = new ArrayList<>();
         // The task is known to be older, so that it lacks what was checked since without anybody deleting it.
-        Set<Integer> newer = new HashSet<>(later.overwritten() ? Set.of() : later.ofOtherParts());
+        Set<Integer> newer = new HashSet<>(overwritten ? Set.of() : ofOtherParts);
         for (CvatObject object : objects) {
             Optional<Track> before = Optional.ofNullable(matched.get(object));
             NavigableMap<Integer, Rle> now =
-                    before.map(track -> Pieces.byFrame(track.masks())).orElseGet(TreeMap::new);
+                    Pieces.byFrame(before.map(Track::masks).orElse(List.of()));
             NavigableMap<Integer, Rle> masks =
                     before.map(track -> completed(object, track)).orElse(object.masks());
             boolean whole = object.isUntouched() && present.isOutdated(object.masks());
-            if (!later.overwritten()
+            if (!overwritten
                     && (whole || (before.isPresent() && !object.outdated().isEmpty()))) {
                 masks = whole ? now : masks;
                 for (int frame : object.outdated()) {
                     masks.compute(frame, (same, old) -> now.get(frame));
                 }
-                newer.addAll(later.checked());
+                newer.addAll(checked);
                 newer.addAll(whole ? object.known().keySet() : Set.of());
                 kept++;
             }
@@ -154,9 +133,8 @@ final class CvatMatching {
                     || unread.contains(track.id())
                     || track.masks().stream().allMatch(mask -> present.isHidden(track.id(), mask.frame()));
             kept += !unseen && newer.contains(track.id()) ? 1 : 0;
-            NavigableMap<Integer, Rle> masks = unseen || newer.contains(track.id())
-                    ? Pieces.byFrame(track.masks())
-                    : completed(CvatObject.NOWHERE, track);
+            boolean stays = unseen || newer.contains(track.id());
+            Map<Integer, Rle> masks = stays ? Pieces.byFrame(track.masks()) : completed(CvatObject.NOWHERE, track);
             matches.add(new Match(Optional.empty(), Optional.of(track), masks, Map.of()));
         }
         return matches;
@@ -177,6 +155,17 @@ final class CvatMatching {
                 });
             }
         }
+    }
+
+    /** The tracks of which an object has untouched masks, that with the most first. */
+    private Stream<Track> mostlyKnown(CvatObject object) {
+        return object.known().entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .flatMap(known -> Stream.ofNullable(unmatched.get(known.getKey())));
+    }
+
+    private boolean mayReplace(CvatObject object, Track track) {
+        return object.outdated().isEmpty() && !ofOtherParts.contains(track.id());
     }
 
     private Stream<Track> numbered(CvatObject object) {
@@ -234,10 +223,7 @@ final class CvatMatching {
         if (!frames.stepsOver(frame)) {
             return false;
         }
-        int earlier = frames.before(frame);
-        int later = earlier + frames.step();
-        return (had.containsKey(earlier) || had.containsKey(later))
-                && !has.containsKey(earlier)
-                && !has.containsKey(later);
+        List<Integer> sides = List.of(frames.before(frame), frames.before(frame) + frames.step());
+        return sides.stream().anyMatch(had::containsKey) && sides.stream().noneMatch(has::containsKey);
     }
 }

@@ -1,16 +1,14 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.collect.Sets;
 import io.flowcut.activities.corrections.KnownTracks.Known;
 import io.flowcut.activities.formats.labels.CvatFrames;
 import io.flowcut.activities.formats.labels.CvatShape;
 import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.track.VideoTracks;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -37,20 +35,18 @@ record CvatObject(
     /** What a task does not show at all. */
     static final CvatObject NOWHERE = new CvatObject(List.of(), new TreeMap<>(), Map.of(), Set.of());
 
-    private static final Comparator<TrackMask> BY_FRAME = Comparator.comparingInt(TrackMask::frame);
-
     /**
      * The object that some tracks are. They are parts, which add up, or pieces of a track that CVAT cut at the border of two jobs. Where both
      * pieces show a frame, the one that a person corrected counts.
      */
-    static CvatObject of(List<CvatTrack> group, VideoTracks video, CvatFrames frames, KnownTracks present) {
+    static CvatObject of(List<CvatTrack> group, CvatFrames frames, KnownTracks present) {
         Map<Integer, Integer> known = new TreeMap<>();
-        Set<Rle> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
-        Set<Rle> untouched = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<NavigableMap<Integer, Rle>> parts = new ArrayList<>();
+        Set<Rle> replaced = Sets.newIdentityHashSet();
+        Set<Rle> untouched = Sets.newIdentityHashSet();
+        List<Map<Integer, Rle>> parts = new ArrayList<>();
         for (CvatTrack track : group) {
-            NavigableMap<Integer, Rle> piece = new TreeMap<>();
-            read(track, video, frames, present, piece::put, (frame, mask) -> {
+            Map<Integer, Rle> piece = new TreeMap<>();
+            read(track, frames, present, piece::put, (frame, mask) -> {
                 piece.put(frame, mask.mask());
                 untouched.add(mask.mask());
                 known.merge(mask.track(), 1, Integer::sum);
@@ -62,25 +58,21 @@ record CvatObject(
             BinaryOperator<Rle> corrected = (here, there) -> untouched.contains(here) == untouched.contains(there)
                     ? here.or(there)
                     : untouched.contains(here) ? there : here;
-            parts.stream()
-                    .filter(part -> Pieces.fit(part, piece))
-                    .findFirst()
-                    .ifPresentOrElse(
-                            part -> piece.forEach((frame, mask) -> part.merge(frame, mask, corrected)),
-                            () -> parts.add(piece));
+            Optional<Map<Integer, Rle>> part =
+                    parts.stream().filter(one -> Pieces.fit(one, piece)).findFirst();
+            part.ifPresentOrElse(
+                    one -> piece.forEach((frame, mask) -> one.merge(frame, mask, corrected)), () -> parts.add(piece));
         }
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
         parts.forEach(part -> part.forEach((frame, mask) -> masks.merge(frame, mask, Rle::or)));
-        Set<Integer> outdated = masks.keySet().stream()
-                .filter(frame -> replaced.contains(masks.get(frame)))
-                .collect(Collectors.toSet());
+        Set<Integer> outdated = new HashSet<>(masks.keySet());
+        outdated.removeIf(frame -> !replaced.contains(masks.get(frame)));
         return new CvatObject(group, masks, known, outdated);
     }
 
     /** Tells of the mask of a track in each frame: one that was drawn, or one that nobody touched. */
     private static void read(
             CvatTrack track,
-            VideoTracks video,
             CvatFrames frames,
             KnownTracks present,
             BiConsumer<Integer, Rle> drawn,
@@ -104,18 +96,16 @@ record CvatObject(
             if (here.isPresent() && (goesOn || lostKeyframe)) {
                 int id = here.get().track();
                 List<TrackMask> all = present.masks(here.get());
-                int first = Collections.binarySearch(
-                        all, new TrackMask(frame, here.get().mask(), 0), BY_FRAME);
-                all.subList(first, all.size()).stream()
-                        .takeWhile(mask -> mask.frame() < end)
-                        .forEach(mask -> untouched.accept(mask.frame(), new Known(id, mask.mask())));
+                for (TrackMask mask : all.subList(TrackMask.before(all, frame), TrackMask.before(all, end))) {
+                    untouched.accept(mask.frame(), new Known(id, mask.mask()));
+                }
                 return;
             }
             span.forEach((at, shape) -> {
                 if (at.equals(frame) && here.isPresent()) {
                     untouched.accept(frame, here.get());
                 } else if (!shape.outside()) {
-                    drawn.accept(at, shape.area().mask(video.width(), video.height()));
+                    drawn.accept(at, present.filled(shape));
                 }
             });
         });
@@ -153,10 +143,8 @@ record CvatObject(
 
     /** Whether it is a track that FlowCut wrote and nobody touched, going by its polygons alone. */
     boolean looksUntouched() {
-        CvatTrack track = tracks.get(0);
-        return tracks.stream()
-                        .allMatch(piece -> piece.shapes().values().stream()
-                                .allMatch(shape -> !shape.keyframe() || piece.looksUntouched(shape)))
-                && track.group() > 0;
+        Predicate<CvatTrack> untouched = piece ->
+                piece.shapes().values().stream().filter(CvatShape::keyframe).allMatch(piece::looksUntouched);
+        return tracks.get(0).group() > 0 && tracks.stream().allMatch(untouched);
     }
 }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.collect.Sets;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.export.CvatExport;
 import io.flowcut.activities.formats.labels.CvatShape;
 import io.flowcut.activities.formats.labels.CvatShape.Polygon;
@@ -11,10 +13,7 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,7 +22,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The present tracks of a video, and the polygons that export writes of them, by which untouched masks are known again. */
@@ -46,7 +45,10 @@ final class KnownTracks {
     private final List<List<TrackMask>> removed;
     private final Map<Integer, Track> tracks = new TreeMap<>();
     private final Map<Integer, List<Exported>> masks = new HashMap<>();
-    private final Map<Integer, Set<Integer>> hidden = new HashMap<>();
+
+    /** By number, what is seen of the tracks. */
+    private final Map<Integer, List<TrackMask>> visible = new HashMap<>();
+
     /** By frame and polygon; outlines are made for the frames that are asked for. */
     private final Map<Integer, Map<String, Known>> polygons = new HashMap<>();
 
@@ -55,14 +57,12 @@ final class KnownTracks {
         this.video = video;
         Corrections corrections = stored.on(video.tracks());
         List<Track> merged = corrections.merge(video.tracks());
-        Map<Integer, Map<Integer, Rle>> visible = new HashMap<>();
-        corrections.visible(merged).forEach(track -> visible.put(track.id(), Pieces.byFrame(track.masks())));
-        Set<List<TrackMask>> present = Collections.newSetFromMap(new IdentityHashMap<>());
+        new Occlusion(corrections.tracks()).process(merged).forEach(track -> visible.put(track.id(), track.masks()));
+        Set<List<TrackMask>> present = Sets.newIdentityHashSet();
         merged.forEach(track -> present.add(track.masks()));
-        removed = Stream.concat(
-                        corrections.removed().stream(),
-                        video.tracks().stream().map(Track::masks).filter(masks -> !present.contains(masks)))
-                .toList();
+        removed = new ArrayList<>(ComputedList.of(video.tracks(), Track::masks));
+        removed.removeIf(present::contains);
+        removed.addAll(0, corrections.removed());
         for (int i = 0; i < removed.size(); i++) {
             for (TrackMask mask : removed.get(i)) {
                 add(mask.frame(), new Known(-1 - i, mask.mask()), mask.mask());
@@ -73,12 +73,8 @@ final class KnownTracks {
             for (TrackMask mask : track.masks()) {
                 Known known = new Known(track.id(), mask.mask());
                 add(mask.frame(), known, mask.mask());
-                Rle seen = visible.getOrDefault(track.id(), Map.of()).get(mask.frame());
-                if (seen == null) {
-                    hidden.computeIfAbsent(track.id(), id -> new HashSet<>()).add(mask.frame());
-                } else if (!seen.equals(mask.mask())) {
-                    add(mask.frame(), known, seen);
-                }
+                Optional<Rle> part = seen(track.id(), mask.frame()).filter(seen -> !seen.equals(mask.mask()));
+                part.ifPresent(shown -> add(mask.frame(), known, shown));
             }
         }
     }
@@ -101,9 +97,13 @@ final class KnownTracks {
         return tracks;
     }
 
-    /** Whether other tracks hide all of a mask, so that no export has it. */
+    /** Whether other tracks hide all of a track's mask, so that no export has it. */
     boolean isHidden(int track, int frame) {
-        return hidden.getOrDefault(track, Set.of()).contains(frame);
+        return seen(track, frame).isEmpty();
+    }
+
+    private Optional<Rle> seen(int track, int frame) {
+        return TrackMask.at(visible.getOrDefault(track, List.of()), frame).map(TrackMask::mask);
     }
 
     /** Whether masks are those of a track as it was before a correction, and of no present one. */
@@ -134,27 +134,30 @@ final class KnownTracks {
      */
     OptionalDouble agreement(CvatTask task) {
         return numbered(task)
-                .flatMap(track -> keyframes(track).limit(ENOUGH))
-                .mapToDouble(shape -> {
-                    Rle drawn = shape.getValue().area().mask(video.width(), video.height());
-                    return masks.getOrDefault(shape.getKey(), List.of()).stream()
-                            .mapToDouble(mask -> mask.shown().iou(drawn))
-                            .max()
-                            .orElse(0);
-                })
+                .flatMap(track -> keyframes(track).entrySet().stream().limit(ENOUGH))
+                .mapToDouble(shape -> bestIou(shape.getKey(), filled(shape.getValue())))
                 .average();
+    }
+
+    private double bestIou(int frame, Rle drawn) {
+        List<Exported> present = masks.getOrDefault(frame, List.of());
+        return present.stream().mapToDouble(one -> one.shown().iou(drawn)).max().orElse(0);
+    }
+
+    Rle filled(CvatShape shape) {
+        return shape.area().mask(video.width(), video.height());
     }
 
     /** Whether a task was made of these very tracks: one of its own has their polygons, and no more that FlowCut wrote of other labels. */
     boolean areIn(CvatTask task) {
         return task.tracks().stream().anyMatch(track -> {
-            Map<Boolean, List<Map.Entry<Integer, CvatShape>>> known = keyframes(track)
-                    .collect(Collectors.partitioningBy(
-                            shape -> find(shape.getKey(), shape.getValue()).isPresent()));
-            long others = Objects.requireNonNull(known.get(false)).stream()
-                    .filter(shape -> track.looksUntouched(shape.getValue()))
-                    .count();
-            return Objects.requireNonNull(known.get(true)).size() >= Math.max(1, others);
+            Map<Integer, CvatShape> keyframes = keyframes(track);
+            int all = keyframes.size();
+            keyframes
+                    .entrySet()
+                    .removeIf(one -> find(one.getKey(), one.getValue()).isPresent());
+            Stream<CvatShape> others = keyframes.values().stream().filter(track::looksUntouched);
+            return all - keyframes.size() >= Math.max(1, others.count());
         });
     }
 
@@ -165,16 +168,15 @@ final class KnownTracks {
 
     /** The tracks of a task that FlowCut wrote; parts that a person drew and grouped have a number too, but other corners. */
     private Stream<CvatTrack> numbered(CvatTask task) {
+        Predicate<CvatShape> written = shape -> shape.area() instanceof Polygon polygon && polygon.isOnHalfPixels();
         return task.tracks().stream()
-                .filter(track -> track.group() > 0)
-                .filter(track -> keyframes(track)
-                        .anyMatch(shape ->
-                                shape.getValue().area() instanceof Polygon polygon && polygon.isOnHalfPixels()));
+                .filter(track ->
+                        track.group() > 0 && keyframes(track).values().stream().anyMatch(written));
     }
 
-    private static Stream<Map.Entry<Integer, CvatShape>> keyframes(CvatTrack track) {
-        return track.shapes().entrySet().stream()
-                .filter(shape ->
-                        shape.getValue().keyframe() && !shape.getValue().outside());
+    private static Map<Integer, CvatShape> keyframes(CvatTrack track) {
+        Map<Integer, CvatShape> keyframes = new TreeMap<>(track.shapes());
+        keyframes.values().removeIf(shape -> !shape.keyframe() || shape.outside());
+        return keyframes;
     }
 }

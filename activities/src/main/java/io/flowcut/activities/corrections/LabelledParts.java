@@ -1,6 +1,7 @@
 package io.flowcut.activities.corrections;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -53,7 +54,9 @@ final class LabelledParts {
                 .toList();
     }
 
-    Coverage coverage(VideoInfo video) {
-        return coverages.computeIfAbsent(video.source().videoId(), id -> Coverage.of(video, store));
+    /** Whether some masks come into what is labelled of a video. */
+    boolean meets(VideoInfo video, List<TrackMask> masks) {
+        Coverage coverage = coverages.computeIfAbsent(video.source().videoId(), id -> Coverage.of(video, store));
+        return coverage.meets(masks);
     }
 }

@@ -29,8 +29,8 @@ final class Occlusion {
 
     Occlusion(List<CheckedTrack> checked) {
         for (CheckedTrack one : checked) {
-            layers.put(one.track().id(), one.layers());
-            one.track().masks().forEach(mask -> frames.set(mask.frame()));
+            layers.put(one.id(), one.layers());
+            one.masks().forEach(mask -> frames.set(mask.frame()));
         }
     }
 
@@ -54,16 +54,11 @@ final class Occlusion {
         for (int i = 0; i < masks.size(); i++) {
             Seen<Track> seen = frontToBack.get(i);
             Rle mask = masks.get(i);
-            List<Rle> over = new ArrayList<>();
-            for (Rle other : masks.subList(0, isChecked(seen) ? i : hiding)) {
-                if (other.box().meets(mask.box())) {
-                    over.add(other);
-                }
-            }
+            List<Rle> over = new ArrayList<>(masks.subList(0, isChecked(seen) ? i : hiding));
+            over.removeIf(other -> !other.box().meets(mask.box()));
             Rle rest = over.isEmpty() ? mask : mask.without(over);
             if (rest.area() < mask.area()) {
-                cut.computeIfAbsent(seen.track().id(), id -> new HashMap<>())
-                        .put(seen.mask().frame(), rest);
+                cut.computeIfAbsent(seen.track().id(), id -> new HashMap<>()).put(seen.frame(), rest);
             }
             hiding = isChecked(seen) ? i + 1 : hiding;
         }
@@ -74,8 +69,7 @@ final class Occlusion {
     }
 
     private int layer(Seen<Track> seen) {
-        return layers.getOrDefault(seen.track().id(), Map.of())
-                .getOrDefault(seen.mask().frame(), 0);
+        return layers.getOrDefault(seen.track().id(), Map.of()).getOrDefault(seen.frame(), 0);
     }
 
     private Optional<Track> visible(Track track) {
@@ -84,7 +78,7 @@ final class Occlusion {
             return Optional.of(track);
         }
         List<TrackMask> masks = track.masks().stream()
-                .map(mask -> new TrackMask(mask.frame(), rests.getOrDefault(mask.frame(), mask.mask()), mask.score()))
+                .map(mask -> mask.with(rests.getOrDefault(mask.frame(), mask.mask())))
                 .filter(mask -> mask.mask().area() > 0)
                 .toList();
         return masks.isEmpty()

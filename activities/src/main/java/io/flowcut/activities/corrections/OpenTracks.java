@@ -35,7 +35,7 @@ final class OpenTracks {
         Map<TrackMask, Mark> marks = new HashMap<>();
         for (CheckedTrack one : open) {
             List<TrackMask> own = one.own();
-            own.forEach(mask -> marks.put(mask, new Mark(one.track().id(), one.category(), mask.equals(own.get(0)))));
+            own.forEach(mask -> marks.put(mask, new Mark(one.id(), one.category(), mask.equals(own.get(0)))));
         }
         // The numbers of the tracks all of whose masks are one object.
         Set<Integer> bound = new HashSet<>();
@@ -43,8 +43,8 @@ final class OpenTracks {
             int before = bound.size();
             List<CheckedTrack> continued = new ArrayList<>();
             try (MaskSpill spill = MaskSpill.temporary()) {
-                for (Track track :
-                        new IdentityAnchors(given(open, bound), found, bound::contains).process(spill, () -> {})) {
+                IdentityAnchors anchors = new IdentityAnchors(given(open, bound), found, bound::contains);
+                for (Track track : anchors.process(spill, () -> {})) {
                     List<Mark> held = track.masks().stream()
                             .flatMap(mask -> Stream.ofNullable(marks.get(mask)))
                             .toList();
@@ -77,8 +77,8 @@ final class OpenTracks {
         List<Track> given = new ArrayList<>();
         int free = Collections.max(Corrections.numbers(open));
         for (CheckedTrack one : open) {
-            if (bound.contains(one.track().id())) {
-                given.add(0, new Track(one.track().id(), 1, one.own()));
+            if (bound.contains(one.id())) {
+                given.add(0, new Track(one.id(), 1, one.own()));
             } else {
                 for (TrackMask mask : one.own()) {
                     given.add(new Track(++free, 1, List.of(mask)));

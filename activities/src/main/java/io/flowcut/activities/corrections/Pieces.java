@@ -2,12 +2,13 @@ package io.flowcut.activities.corrections;
 
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** CVAT cuts a track where one job ends and the next begins. Both jobs may show the frames around the border. */
 final class Pieces {
@@ -17,8 +18,9 @@ final class Pieces {
     private Pieces() {}
 
     static NavigableMap<Integer, Rle> byFrame(List<TrackMask> masks) {
-        return masks.stream()
-                .collect(Collectors.toMap(TrackMask::frame, TrackMask::mask, (one, other) -> one, TreeMap::new));
+        NavigableMap<Integer, Rle> byFrame = new TreeMap<>();
+        masks.forEach(mask -> byFrame.putIfAbsent(mask.frame(), mask.mask()));
+        return byFrame;
     }
 
     static boolean areEqual(List<TrackMask> track, Map<Integer, Rle> masks) {
@@ -28,11 +30,9 @@ final class Pieces {
 
     /** Whether masks can be pieces of one track: they share no frame, or match in those that they share. */
     static boolean fit(Map<Integer, Rle> some, Map<Integer, Rle> others) {
-        return some.entrySet().stream()
-                        .filter(mask -> others.containsKey(mask.getKey()))
-                        .mapToDouble(mask -> mask.getValue().iou(Objects.requireNonNull(others.get(mask.getKey()))))
-                        .average()
-                        .orElse(1)
-                >= SAME_OBJECT;
+        DoubleSummaryStatistics ious = new DoubleSummaryStatistics();
+        some.forEach((frame, mask) ->
+                Optional.ofNullable(others.get(frame)).map(mask::iou).ifPresent(ious::accept));
+        return ious.getCount() == 0 || ious.getAverage() >= SAME_OBJECT;
     }
 }

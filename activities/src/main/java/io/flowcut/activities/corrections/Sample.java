@@ -9,6 +9,7 @@ import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Estimate.Share;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -63,17 +64,16 @@ public record Sample(String labelling, String labels, String drawn, List<Item> t
      */
     public static Optional<Sample> read(FileSystem files, Location output, Iterable<VideoResult> found) {
         Location file = file(output);
-        return files.read(file)
-                .flatMap(content -> {
-                    try {
-                        return Optional.ofNullable(Json.complete(Sample.class).<Sample>readValue(content));
-                    } catch (IOException e) {
-                        // A run reads this after its labels are in place, when it is too late to refuse it.
-                        log.warn("{}: is damaged, so there is no estimate", file);
-                        return Optional.empty();
-                    }
-                })
-                .filter(sample -> sample.labelling().equals(labelling(found)));
+        Optional<byte[]> content = files.read(file);
+        try {
+            Sample sample =
+                    content.isEmpty() ? null : Json.complete(Sample.class).readValue(content.get());
+            return Optional.ofNullable(sample).filter(one -> one.labelling().equals(labelling(found)));
+        } catch (IOException e) {
+            // A run reads this after its labels are in place, when it is too late to refuse it.
+            log.warn("{}: is damaged, so there is no estimate", file);
+            return Optional.empty();
+        }
     }
 
     public void write(FileSystem files, Location output) {
@@ -90,11 +90,9 @@ public record Sample(String labelling, String labels, String drawn, List<Item> t
         List<Item> seen = frames.stream().filter(Item::hasVerdict).toList();
         int right = (int) judged.stream().filter(track -> track.faults() == 0).count();
         Share precision = judged.isEmpty() ? null : Share.of(right, judged.size());
-        Share missed = seen.stream().allMatch(frame -> frame.objects() == 0)
-                ? null
-                : Share.ofClusters(
-                        seen.stream().mapToInt(Item::faults).toArray(),
-                        seen.stream().mapToInt(Item::objects).toArray());
+        int[] faults = seen.stream().mapToInt(Item::faults).toArray();
+        int[] objects = seen.stream().mapToInt(Item::objects).toArray();
+        Share missed = Arrays.stream(objects).allMatch(count -> count == 0) ? null : Share.ofClusters(faults, objects);
         return precision == null && missed == null
                 ? Optional.empty()
                 : Optional.of(new Estimate(drawn, precision, missed));

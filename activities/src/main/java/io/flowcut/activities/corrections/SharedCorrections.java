@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ final class SharedCorrections {
     private final Map<String, Corrections> others;
     private final List<Borrowed> borrowed = new ArrayList<>();
 
+    /** Its own, and the borrowed ones as they are shown. */
+    private final List<CheckedTrack> tracks;
+
     /** @param shown under a number that is free here, and without the masks that a track before it has too */
     private record Borrowed(String file, CheckedTrack stored, CheckedTrack shown) {}
 
@@ -35,34 +39,24 @@ final class SharedCorrections {
             Optional<Corrections> own, Map<String, Corrections> others, BiPredicate<String, List<TrackMask>> belongs) {
         this.own = own;
         this.others = others;
-        List<CheckedTrack> before = new ArrayList<>(own.orElse(Corrections.NONE).tracks());
-        Set<Integer> ids = Corrections.numbers(before);
+        tracks = new ArrayList<>(own.orElse(Corrections.NONE).tracks());
+        Set<Integer> ids = Corrections.numbers(tracks);
         others.forEach((file, corrections) -> {
-            List<CheckedTrack> shown = new ArrayList<>();
-            NearbyTracks<CheckedTrack> earlier =
-                    new NearbyTracks<>(before, one -> one.track().masks());
+            NearbyTracks<CheckedTrack> earlier = new NearbyTracks<>(tracks, CheckedTrack::masks);
             for (CheckedTrack stored : corrections.tracks()) {
                 Track track = stored.track();
-                List<TrackMask> masks = withoutThoseOf(earlier, track.masks());
+                // Where parts overlap, people may have checked one object in each.
+                List<TrackMask> masks = earlier.without(track.masks());
                 if (!masks.isEmpty() && belongs.test(file, masks)) {
                     int id = ids.add(track.id()) ? track.id() : Corrections.free(ids);
                     CheckedTrack here = new CheckedTrack(
                             new Track(id, track.score(), masks), stored.category(), stored.layers(), stored.openOn());
-                    shown.add(here);
+                    tracks.add(here);
                     borrowed.add(new Borrowed(file, stored, here));
                 }
             }
-            before.addAll(shown);
         });
-    }
-
-    /** Where parts overlap, people may have checked one object in each. */
-    private static List<TrackMask> withoutThoseOf(NearbyTracks<CheckedTrack> tracks, List<TrackMask> masks) {
-        List<SampledTrack> near =
-                tracks.of(masks).stream().map(NearbyTracks.Near::sampled).toList();
-        return masks.stream()
-                .filter(mask -> near.stream().noneMatch(one -> one.shows(mask)))
-                .toList();
+        tracks.sort(Comparator.comparing(CheckedTrack::id));
     }
 
     /** All that applies to this part. */
@@ -70,28 +64,25 @@ final class SharedCorrections {
         if (others.isEmpty()) {
             return own.orElse(Corrections.NONE);
         }
-        List<Corrections> files =
-                Stream.concat(own.stream(), others.values().stream()).toList();
+        Set<List<TrackMask>> removed = new LinkedHashSet<>();
+        Set<String> left = new HashSet<>();
+        Set<Integer> edges = new HashSet<>();
+        for (Corrections file :
+                Stream.concat(own.stream(), others.values().stream()).toList()) {
+            removed.addAll(file.removed());
+            left.addAll(file.left());
+            edges.addAll(file.edges());
+        }
+        // What was left as it is in another part may have been deleted in this one.
         return new Corrections(
-                Stream.concat(
-                                own.stream().flatMap(one -> one.tracks().stream()),
-                                borrowed.stream().map(Borrowed::shown))
-                        .sorted(Comparator.comparing(one -> one.track().id()))
-                        .toList(),
-                files.stream().flatMap(one -> one.removed().stream()).distinct().toList(),
-                // What was left as it is in another part may have been deleted in this one.
-                own.map(Corrections::left)
-                        .orElseGet(() -> files.stream()
-                                .flatMap(one -> one.left().stream())
-                                .collect(Collectors.toSet())),
-                files.stream().flatMap(one -> one.edges().stream()).collect(Collectors.toSet()));
+                tracks, List.copyOf(removed), own.map(Corrections::left).orElse(left), edges);
     }
 
     /** The numbers here of the tracks of some files. */
     Set<Integer> numbersOf(Predicate<String> files) {
         return borrowed.stream()
                 .filter(one -> files.test(one.file()))
-                .map(one -> one.shown().track().id())
+                .map(one -> one.shown().id())
                 .collect(Collectors.toSet());
     }
 
@@ -102,13 +93,13 @@ final class SharedCorrections {
      * @param edges those of its present range
      */
     Corrections ownOf(Corrections edited, Set<Integer> edges) {
-        List<CheckedTrack> tracks = new ArrayList<>(edited.tracks());
-        borrowed.forEach(one -> tracks.remove(one.shown()));
+        List<CheckedTrack> kept = new ArrayList<>(edited.tracks());
+        borrowed.forEach(one -> kept.remove(one.shown()));
         List<List<TrackMask>> removed = new ArrayList<>(edited.removed());
         others.values().forEach(other -> removed.removeAll(other.removed()));
         Set<Integer> allEdges = new HashSet<>(edges);
         own.ifPresent(stored -> allEdges.addAll(stored.edges()));
-        return new Corrections(tracks, removed, edited.left(), allEdges);
+        return new Corrections(kept, removed, edited.left(), allEdges);
     }
 
     Set<String> otherFiles() {
@@ -122,18 +113,14 @@ final class SharedCorrections {
      * @param concerns whether some masks come into its part
      */
     Corrections otherOf(String file, Corrections stored, Corrections edited, Predicate<List<TrackMask>> concerns) {
-        List<CheckedTrack> tracks = new ArrayList<>(stored.tracks());
+        List<CheckedTrack> kept = new ArrayList<>(stored.tracks());
         borrowed.stream()
                 .filter(one -> one.file().equals(file) && !edited.tracks().contains(one.shown()))
-                .forEach(one -> tracks.remove(one.stored()));
-        Corrections before = all();
-        boolean concerned = Stream.concat(
-                        edited.tracks().stream()
-                                .filter(one -> !before.tracks().contains(one))
-                                .map(one -> one.track().masks()),
-                        edited.removed().stream()
-                                .filter(masks -> !before.removed().contains(masks)))
-                .anyMatch(concerns);
-        return new Corrections(tracks, stored.removed(), concerned ? Set.of() : stored.left(), stored.edges());
+                .forEach(one -> kept.remove(one.stored()));
+        List<List<TrackMask>> changed = new ArrayList<>(edited.removed());
+        changed.removeAll(all().removed());
+        edited.tracks().stream().filter(one -> !tracks.contains(one)).forEach(one -> changed.add(one.masks()));
+        Set<String> left = changed.stream().anyMatch(concerns) ? Set.of() : stored.left();
+        return new Corrections(kept, stored.removed(), left, stored.edges());
     }
 }

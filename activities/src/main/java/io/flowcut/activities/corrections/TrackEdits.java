@@ -65,7 +65,7 @@ public final class TrackEdits {
         this.learned = learned;
         Corrections earlier = stored.on(found);
         earlier.merge(found).forEach(track -> tracks.put(track.id(), track));
-        earlier.tracks().forEach(one -> checked.put(one.track().id(), one));
+        earlier.tracks().forEach(one -> checked.put(one.id(), one));
         removed = new ArrayList<>(earlier.removed());
     }
 
@@ -87,7 +87,7 @@ public final class TrackEdits {
     }
 
     private void vouchForAll(int id, String category) {
-        store(CheckedTrack.of(id, masks(id), category, layers(id)).track(), category, layers(id), /* open= */ false);
+        store(id, CheckedTrack.of(id, masks(id), category, Map.of()).masks(), category, layers(id), /* open= */ false);
     }
 
     public void delete(int id) {
@@ -124,7 +124,7 @@ public final class TrackEdits {
             throw badInput("track " + id, "it is not seen on both sides of this frame");
         }
         put(free(), masks.tailMap(frame, true), track(id).className(), layers(id), /* open= */ false);
-        reshape(id, masks.headMap(frame, false));
+        reshape(id, masks.headMap(frame, false), layers(id));
     }
 
     /** Gives each of two tracks the masks of the other from a frame on. The classes stay with the numbers. */
@@ -156,7 +156,7 @@ public final class TrackEdits {
         if (!masks.keySet().removeIf(frame -> first <= frame && frame < end)) {
             throw badInput("track " + id, "it has no mask in these frames");
         }
-        reshape(id, masks);
+        reshape(id, masks, layers(id));
     }
 
     /** Gives a track other masks in some frames; an empty one ends it there. */
@@ -167,7 +167,7 @@ public final class TrackEdits {
             vouch(id, track(id).className(), drawn);
         } else {
             masks.putAll(drawn);
-            reshape(id, visible(masks));
+            reshape(id, visible(masks), layers(id));
         }
     }
 
@@ -219,10 +219,9 @@ public final class TrackEdits {
                 .toList();
         for (Track track : List.copyOf(tracks.values())) {
             int id = track.id();
-            NavigableMap<Integer, Rle> seen = Pieces.byFrame(track.masks()
-                    .subList(
-                            TrackMask.before(track.masks(), frames.first()),
-                            TrackMask.before(track.masks(), frames.end())));
+            List<TrackMask> all = track.masks();
+            int first = TrackMask.before(all, frames.first());
+            Map<Integer, Rle> seen = Pieces.byFrame(all.subList(first, TrackMask.before(all, frames.end())));
             if (single) {
                 // What lies under a person's masks is no further object.
                 seen.replaceAll((frame, mask) -> drawn.contains(mask) ? mask : rest(mask, drawn));
@@ -230,7 +229,7 @@ public final class TrackEdits {
             if (visible(seen).isEmpty() || isMarkedOnly(id)) {
                 continue;
             }
-            if (single || (seen.size() < track.masks().size() && (learned || checked.containsKey(id)))) {
+            if (single || (seen.size() < all.size() && (learned || checked.containsKey(id)))) {
                 vouch(id, category(id), seen);
             } else {
                 vouchForAll(id, category(id));
@@ -248,14 +247,15 @@ public final class TrackEdits {
 
     /** The track that has a mask now. That of the expected number only needs to hold most of it, since others may hide a part. */
     public Optional<Integer> showing(TrackMask seen, int expected) {
-        Map<Integer, Rle> present = new TreeMap<>();
-        at(seen.frame()).forEach(one -> present.put(one.track().id(), one.mask().mask()));
-        return present.containsKey(expected) && seen.mask().liesMostlyIn(present.get(expected))
-                ? Optional.of(expected)
-                : present.entrySet().stream()
-                        .filter(one -> one.getValue().iou(seen.mask()) > SAME)
-                        .max(Comparator.comparingDouble(one -> one.getValue().iou(seen.mask())))
-                        .map(Map.Entry::getKey);
+        List<Seen<Track>> present = at(seen.frame());
+        if (present.stream()
+                .anyMatch(one -> one.track().id() == expected && seen.mask().liesMostlyIn(one.pixels()))) {
+            return Optional.of(expected);
+        }
+        return present.stream()
+                .filter(one -> one.pixels().iou(seen.mask()) > SAME)
+                .max(Comparator.comparingDouble(one -> one.pixels().iou(seen.mask())))
+                .map(one -> one.track().id());
     }
 
     /** The checked track that has these masks and no others. */
@@ -279,10 +279,6 @@ public final class TrackEdits {
         return masks;
     }
 
-    private void reshape(int id, NavigableMap<Integer, Rle> masks) {
-        reshape(id, masks, layers(id));
-    }
-
     private void reshape(int id, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> layers) {
         String category = track(id).className();
         delete(id);
@@ -291,35 +287,28 @@ public final class TrackEdits {
         }
     }
 
-    private void put(
-            int id, NavigableMap<Integer, Rle> masks, String category, Map<Integer, Integer> layers, boolean open) {
+    private void put(int id, Map<Integer, Rle> masks, String category, Map<Integer, Integer> layers, boolean open) {
+        List<TrackMask> all = new ArrayList<>();
+        masks.forEach((frame, mask) -> all.add(new TrackMask(frame, mask, scores.getOrDefault(mask, 1.0))));
         Map<Integer, Integer> own = new HashMap<>(layers);
         own.keySet().retainAll(masks.keySet());
-        List<TrackMask> all = masks.entrySet().stream()
-                .map(mask -> new TrackMask(mask.getKey(), mask.getValue(), scores.getOrDefault(mask.getValue(), 1.0)))
-                .toList();
-        store(new Track(id, 1, all), category, own, open);
+        store(id, all, category, own, open);
     }
 
     /** Makes some masks of a track a person's, and leaves the others as they are. */
     private void vouch(int id, String category, Map<Integer, Rle> sure) {
+        boolean fresh = !checked.containsKey(id);
         Map<Integer, TrackMask> masks = new TreeMap<>();
-        track(id)
-                .masks()
-                .forEach(mask -> masks.put(mask.frame(), checked.containsKey(id) ? mask : OpenTracks.found(mask)));
+        track(id).masks().forEach(mask -> masks.put(mask.frame(), fresh ? OpenTracks.found(mask) : mask));
         sure.forEach((frame, mask) -> masks.put(frame, new TrackMask(frame, mask, 1)));
-        store(
-                new Track(id, 1, List.copyOf(masks.values())),
-                category,
-                layers(id),
-                !checked.containsKey(id) || isOpen(id));
+        store(id, List.copyOf(masks.values()), category, layers(id), fresh || isOpen(id));
     }
 
-    private void store(Track track, String category, Map<Integer, Integer> layers, boolean open) {
+    private void store(int id, List<TrackMask> masks, String category, Map<Integer, Integer> layers, boolean open) {
         labelling = open && labelling.isEmpty() ? Corrections.labelling(found) : labelling;
-        CheckedTrack now = new CheckedTrack(track, category, layers, open ? labelling : "");
-        checked.put(track.id(), now);
-        tracks.put(track.id(), now.named());
+        CheckedTrack now = new CheckedTrack(new Track(id, 1, masks), category, layers, open ? labelling : "");
+        checked.put(id, now);
+        tracks.put(id, now.named());
     }
 
     private boolean isOpen(int id) {
@@ -336,9 +325,8 @@ public final class TrackEdits {
                 && isOpen(id)
                 && track(id).masks().stream().allMatch(mask -> mask.score() == 1)
                 && new NearbyTracks<>(found, Track::masks)
-                        .of(track(id).masks()).stream()
-                                .noneMatch(
-                                        near -> near.sampled().isSame(track(id).masks()));
+                        .sameAs(track(id).masks())
+                        .isEmpty();
     }
 
     private List<Seen<Track>> at(int frame) {

@@ -97,9 +97,9 @@ public final class VisSplice {
                 in.nextToken();
                 head.set(field, in.<JsonNode>readValueAsTree());
             }
-            head.path("categories")
-                    .forEach(one ->
-                            names.put(one.path("id").asInt(), one.path("name").asText()));
+            for (JsonNode one : head.path("categories")) {
+                names.put(one.path("id").asInt(), one.path("name").asText());
+            }
             in.nextToken();
             nextVideo();
         }

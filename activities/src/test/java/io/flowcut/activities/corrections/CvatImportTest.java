@@ -542,12 +542,12 @@ class CvatImportTest {
                 .map(mask -> new TrackMask(mask.frame(), mask.mask(), 1))
                 .toList();
         String tracks = List.of(masks.subList(0, 11), masks.subList(8, FRAMES)).stream()
-                .map(piece -> new CheckedTrack(new Track(1, 1, piece), "car"))
+                .map(piece -> new CheckedTrack(new Track(1, 1, piece), "car", Map.of()))
                 .map(CvatImportTest::json)
                 .collect(Collectors.joining(","));
         Corrections stored = new JsonMapper()
                 .readValue("{\"tracks\":[" + tracks + "],\"removed\":[],\"left\":[]}", Corrections.class);
-        assertThat(stored.tracks()).containsExactly(new CheckedTrack(new Track(1, 1, masks), "car"));
+        assertThat(stored.tracks()).containsExactly(new CheckedTrack(new Track(1, 1, masks), "car", Map.of()));
         VideoTracks present = new VideoTracks("clip", FRAMES, 64, 48, List.of(LOWER));
         CvatImport file = read(task().track(UPPER, ALL).track(LOWER, ALL));
         assertThat(file.compare(file.tasks().get(0), present, stored, Set.of(), false)
@@ -555,8 +555,8 @@ class CvatImportTest {
                 .isEmpty();
         assertThat(new Corrections(
                                 List.of(
-                                        new CheckedTrack(UPPER, "car"),
-                                        new CheckedTrack(new Track(1, 1, LOWER.masks()), "car")),
+                                        new CheckedTrack(UPPER, "car", Map.of()),
+                                        new CheckedTrack(new Track(1, 1, LOWER.masks()), "car", Map.of())),
                                 List.of(),
                                 Set.of())
                         .tracks())

@@ -37,7 +37,7 @@ class NearbyTracksTest {
         NearbyTracks<Integer> index =
                 new NearbyTracks<>(IntStream.range(0, tracks.size()).boxed().toList(), tracks::get);
         for (List<TrackMask> track : tracks) {
-            assertThat(index.of(track).stream().map(NearbyTracks.Near::track).toList())
+            assertThat(index.of(track).stream().map(SampledTrack::track).toList())
                     .isSorted()
                     .doesNotHaveDuplicates()
                     .hasSizeLessThan(tracks.size() / 10)
