@@ -1,18 +1,18 @@
 package io.flowcut.worker.review;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A task that a thread of its own repeats. It is never interrupted, since that would close the files it works on. */
-final class BackgroundTask implements AutoCloseable {
+abstract class BackgroundTask implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackgroundTask.class);
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
@@ -22,23 +22,26 @@ final class BackgroundTask implements AutoCloseable {
     private volatile String problem = "";
 
     /** @param failure what a failure means, such as "the labels cannot be written" */
-    BackgroundTask(String name, String failure, Runnable task) {
-        thread = Daemons.named("flowcut-" + name).newThread(() -> repeat(failure, task));
+    BackgroundTask(String name, String failure) {
+        thread = Daemons.named("flowcut-" + name).newThread(() -> repeat(failure));
     }
+
+    /** One round of the task. */
+    abstract void work();
 
     void start() {
         thread.start();
     }
 
-    private void repeat(String failure, Runnable task) {
+    private void repeat(String failure) {
         do {
             try {
-                task.run();
+                work();
                 problem = "";
             } catch (CancellationException e) {
                 return;
             } catch (RuntimeException | OutOfMemoryError e) {
-                String now = failure + ": " + (e instanceof FlowCutException ? e.getMessage() : e.toString());
+                String now = failure + ": " + cause(e);
                 if (!now.equals(problem)) {
                     log.warn(now, e);
                 }
@@ -47,13 +50,12 @@ final class BackgroundTask implements AutoCloseable {
         } while (pause(problem.isEmpty() ? PAUSE : AFTER_FAILURE));
     }
 
+    static String cause(Throwable failure) {
+        return failure instanceof FlowCutException ? String.valueOf(failure.getMessage()) : failure.toString();
+    }
+
     private boolean pause(Duration time) {
-        try {
-            return !closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return !Uninterruptibles.awaitUninterruptibly(closed, time);
     }
 
     /**
@@ -84,10 +86,6 @@ final class BackgroundTask implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
     }
 }

@@ -59,35 +59,28 @@ final class ClickTool implements AutoCloseable {
         Optional<Rle> earlier = prompt.chosen().isEmpty()
                 ? mended(video, prompt)
                 : Optional.of(find(prompt.chosen(), video.info()).mask());
+        ClickTracker.Clicks clicks =
+                new ClickTracker.Clicks(seen, prompt.clicks(), prompt.box(), earlier, prompt.choice());
+        String id = UUID.randomUUID().toString();
         Optional<Answer> answer = sam.tracker()
-                .mask(new ClickTracker.Clicks(seen, prompt.clicks(), prompt.box(), earlier, prompt.choice()), quick)
-                .map(one -> new Answer(
-                        UUID.randomUUID().toString(),
-                        video.info(),
-                        frame,
-                        sam.inWhole(one.mask(), seen),
-                        one.soft(),
-                        one.rough()))
+                .mask(clicks, quick)
+                .map(one -> new Answer(id, video.info(), frame, sam.inWhole(one.mask(), seen), one.soft(), one.rough()))
                 .filter(one -> one.mask().area() > 0);
-        answer.ifPresent(one -> answers.put(one.id(), one));
+        answer.ifPresent(one -> answers.put(id, one));
         return answer;
     }
 
     /** The mask that the clicks start from. A box, or a first click far from the mask, says that the track is on the wrong object. */
     private static Optional<Rle> mended(OpenVideo video, Prompt prompt) {
         Optional<Click> first = prompt.clicks().stream().findFirst().filter(Click::on);
-        return video.tracks().stream()
-                .filter(track -> track.id() == prompt.track() && prompt.box().isEmpty())
-                .flatMap(track -> track.masks().stream())
-                .filter(mask -> mask.frame() == prompt.frame())
+        return TrackMask.at(video.masks(prompt.track()), prompt.frame())
                 .map(TrackMask::mask)
-                .filter(mask -> first.map(click -> isNear(click, mask)).orElse(true))
-                .findFirst();
+                .filter(mask -> prompt.box().isEmpty() && (first.isEmpty() || isNear(first.get(), mask)));
     }
 
     private static boolean isNear(Click click, Rle mask) {
         Box pixel = new Box((int) (click.x() * mask.width()), (int) (click.y() * mask.height()), 1, 1);
-        return mask.box().grown(NEAR).within(pixel).area() > 0;
+        return mask.box().grown(NEAR).meets(pixel);
     }
 
     /** An earlier answer. It does not wait for SAM. */

@@ -30,93 +30,67 @@ record Edit(Action action, List<Target> targets) {
         @JsonSubTypes.Type(value = Swap.class, name = "swap"),
         @JsonSubTypes.Type(value = Complete.class, name = "complete")
     })
-    sealed interface Action {
-        /** Does it to the tracks of one video. */
-        void apply(TrackEdits edits, List<Integer> tracks, Context context);
-    }
+    sealed interface Action {}
 
-    /**
-     * What actions need besides tracks.
-     *
-     * @param classes those that the labels have
-     * @param labelled the frames of this video that have labels
-     */
-    record Context(List<String> classes, LabelledFrames labelled) {}
+    record Accept() implements Action {}
 
-    record Accept() implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            tracks.forEach(edits::accept);
-        }
-    }
-
-    record Delete() implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            tracks.forEach(edits::delete);
-        }
-    }
+    record Delete() implements Action {}
 
     /** @param name {@code object} takes a person's name back */
-    record Name(String name) implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            String category = among(context.classes(), name);
-            tracks.forEach(track -> edits.name(track, category));
-        }
+    record Name(String name) implements Action {}
 
-        /** A name as the labels spell it. */
-        static String among(List<String> classes, String name) {
-            String given = name.strip();
-            return Stream.concat(Stream.of(ClassNames.NONE), classes.stream())
-                    .filter(given::equalsIgnoreCase)
-                    .findFirst()
-                    .orElseGet(() -> ClassNames.check(List.of(given), "name").get(0));
-        }
-    }
+    record Join() implements Action {}
 
-    record Join() implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            edits.join(tracks);
-        }
-    }
+    record Split(int frame) implements Action {}
 
-    record Split(int frame) implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            tracks.forEach(track -> edits.split(track, frame));
-        }
-    }
+    record Cut(int first, int end) implements Action {}
 
-    record Cut(int first, int end) implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            tracks.forEach(track -> edits.cut(track, first, end));
-        }
-    }
-
-    record Swap(int frame) implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            edits.swap(tracks, frame);
-        }
-    }
+    record Swap(int frame) implements Action {}
 
     /** Says that no object is missing in some frames, or takes that back. */
-    record Complete(int first, int end, boolean complete) implements Action {
-        @Override
-        public void apply(TrackEdits edits, List<Integer> tracks, Context context) {
-            int from = Math.max(first, context.labelled().first());
-            int to = Math.min(end, context.labelled().end());
+    record Complete(int first, int end, boolean complete) implements Action {}
+
+    /**
+     * Does it to the tracks of one video.
+     *
+     * @param classes those that the labels have
+     */
+    void apply(TrackEdits edits, List<Integer> tracks, List<String> classes, LabelledFrames labelled) {
+        if (action instanceof Accept) {
+            tracks.forEach(edits::accept);
+        } else if (action instanceof Delete) {
+            tracks.forEach(edits::delete);
+        } else if (action instanceof Name name) {
+            String category = spelled(name.name(), classes);
+            tracks.forEach(track -> edits.name(track, category));
+        } else if (action instanceof Join) {
+            edits.join(tracks);
+        } else if (action instanceof Split split) {
+            tracks.forEach(track -> edits.split(track, split.frame()));
+        } else if (action instanceof Cut cut) {
+            tracks.forEach(track -> edits.cut(track, cut.first(), cut.end()));
+        } else if (action instanceof Swap swap) {
+            edits.swap(tracks, swap.frame());
+        } else if (action instanceof Complete range) {
+            int from = Math.max(range.first(), labelled.first());
+            int to = Math.min(range.end(), labelled.end());
             if (from >= to) {
                 throw FlowCutException.badInput("the marked range", "it has no labelled frame");
             }
-            if (complete) {
+            if (range.complete()) {
                 edits.markComplete(new FrameRange(from, to));
             } else {
                 edits.markIncomplete(List.of(new FrameRange(from, to)));
             }
         }
+    }
+
+    /** A name as the labels spell it. */
+    static String spelled(String name, List<String> classes) {
+        String given = name.strip();
+        return Stream.concat(Stream.of(ClassNames.NONE), classes.stream())
+                .filter(given::equalsIgnoreCase)
+                .findFirst()
+                .orElseGet(() -> ClassNames.check(List.of(given), "name").get(0));
     }
 }

@@ -1,7 +1,9 @@
 package io.flowcut.worker.review;
 
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.worker.review.OpenLabels.Checked;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
@@ -18,7 +20,6 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Saves edits and undoes them, each only on the labels that the person saw. Thread-safe. */
 final class Editor {
@@ -27,6 +28,7 @@ final class Editor {
 
     private final OpenLabels labels;
     private final Publisher publisher;
+    private final BiConsumer<OpenVideo, Corrections> check;
 
     /** In the order in which the steps were saved. */
     private final Map<Long, List<Change>> history = new LinkedHashMap<>();
@@ -34,7 +36,7 @@ final class Editor {
     private long steps;
 
     /**
-     * @param before the {@link OpenLabels.Checked} as JSON
+     * @param before the {@link Checked} as JSON
      * @param from the revision that the step found
      * @param after the revision that the step left
      * @param late the edit, if it was saved after its turn
@@ -46,17 +48,14 @@ final class Editor {
         }
     }
 
-    /** Sees what a step would make of a video, and may refuse it with a {@link Conflict}. */
-    interface Check {
-        void admit(OpenVideo video, OpenLabels.Checked edited);
-    }
-
     /** One video's part of a step. */
-    private record Part(String video, String revision, Function<OpenVideo, OpenLabels.Checked> checked) {}
+    private record Part(String video, String revision, Function<OpenVideo, Checked> checked) {}
 
-    Editor(OpenLabels labels, Publisher publisher) {
+    /** @param check sees what a step in its turn would make of a video, and may refuse it with a {@link Conflict} */
+    Editor(OpenLabels labels, Publisher publisher, BiConsumer<OpenVideo, Corrections> check) {
         this.labels = labels;
         this.publisher = publisher;
+        this.check = check;
     }
 
     /**
@@ -65,10 +64,8 @@ final class Editor {
      * @return the number by which it is undone
      * @throws Conflict when one of its videos has changed; nothing is saved then
      */
-    long apply(Edit edit, Check check) {
-        synchronized (labels) {
-            return step(reserve(), () -> parts(edit), check, Optional.empty());
-        }
+    long apply(Edit edit) {
+        return publisher.locked(() -> step(reserve(), parts(edit), Optional.empty()));
     }
 
     /** Gives a step its turn, and returns the number by which it is undone. */
@@ -80,22 +77,10 @@ final class Editor {
 
     /** Saves the edit of an earlier turn, on its video as that is now. The steps since then can still be undone. */
     void applyLate(long step, String id, Consumer<TrackEdits> edit) {
-        synchronized (labels) {
-            step(
-                    step,
-                    () -> List.of(part(id, labels.card(id).revision(), (edits, video) -> edit.accept(edits))),
-                    (video, edited) -> {},
-                    Optional.of(edit));
-        }
-    }
-
-    private static Part part(String id, String revision, BiConsumer<TrackEdits, OpenVideo> edit) {
-        return new Part(id, revision, video -> edited(video.edits(), edits -> edit.accept(edits, video)));
-    }
-
-    private static OpenLabels.Checked edited(TrackEdits edits, Consumer<TrackEdits> edit) {
-        edit.accept(edits);
-        return new OpenLabels.Checked(edits.corrections(), edits.complete());
+        publisher.locked(() -> {
+            Part part = new Part(id, labels.card(id).revision(), video -> video.edited(video.checked(), edit));
+            return step(step, List.of(part), Optional.of(edit));
+        });
     }
 
     private List<Part> parts(Edit edit) {
@@ -107,22 +92,16 @@ final class Editor {
             if (!videos.add(target.video())) {
                 throw FlowCutException.badInput(target.video(), "an edit names it twice");
             }
-            String copies = labels.card(target.video()).info().view().digest() + target.revision();
-            boolean first = !ofCopies.containsKey(copies);
-            Set<Integer> tracks = ofCopies.computeIfAbsent(copies, key -> new LinkedHashSet<>());
-            tracks.addAll(target.tracks());
-            if (!first) {
-                continue;
+            VideoInfo info = labels.card(target.video()).info();
+            Set<Integer> tracks = new LinkedHashSet<>(target.tracks());
+            Set<Integer> ofFirstCopy = ofCopies.putIfAbsent(info.view().digest() + target.revision(), tracks);
+            if (ofFirstCopy != null) {
+                ofFirstCopy.addAll(tracks);
+            } else {
+                Consumer<TrackEdits> action =
+                        edits -> edit.apply(edits, List.copyOf(tracks), labels.classes(), info.labelled());
+                parts.add(new Part(target.video(), target.revision(), video -> video.edited(video.checked(), action)));
             }
-            parts.add(part(
-                    target.video(),
-                    target.revision(),
-                    (edits, video) -> edit.action()
-                            .apply(
-                                    edits,
-                                    List.copyOf(tracks),
-                                    new Edit.Context(
-                                            labels.classes(), video.info().labelled()))));
         }
         return parts;
     }
@@ -132,15 +111,16 @@ final class Editor {
      *
      * @throws Conflict when one of its videos has changed since
      */
-    long undo(long step, Check check) {
+    long undo(long step) {
         synchronized (labels) {
-            List<Undoing> videos = Optional.ofNullable(history.get(step))
-                    .orElseThrow(() -> new Conflict("This edit is too old, or was too large, to be undone."))
-                    .stream()
-                    .map(change -> new Undoing(step, change))
-                    .toList();
-            long undoing =
-                    step(reserve(), () -> videos.stream().map(Undoing::part).toList(), check, Optional.empty());
+            List<Change> changes = history.get(step);
+            if (changes == null) {
+                throw new Conflict("This edit is too old, or was too large, to be undone.");
+            }
+            List<Undoing> videos =
+                    changes.stream().map(change -> new Undoing(step, change)).toList();
+            List<Part> parts = videos.stream().map(Undoing::part).toList();
+            long undoing = publisher.locked(() -> step(reserve(), parts, Optional.empty()));
             history.remove(step);
             videos.forEach(Undoing::rewriteHistory);
             return undoing;
@@ -171,9 +151,8 @@ final class Editor {
         }
 
         private void take(long step, Change one) {
-            if (one.late().isPresent()
-                    && one.video().equals(change.video())
-                    && one.from().equals(expected)) {
+            boolean follows = one.video().equals(change.video()) && one.from().equals(expected);
+            if (follows && one.late().isPresent()) {
                 late.put(step, one);
                 expected = one.after();
             }
@@ -181,15 +160,14 @@ final class Editor {
 
         Part part() {
             return new Part(change.video(), expected, video -> {
-                OpenLabels.Checked state = Json.own(change.before(), OpenLabels.Checked.class);
+                Checked state = Json.own(change.before(), Checked.class);
                 for (Map.Entry<Long, Change> one : late.entrySet()) {
                     Optional<Consumer<TrackEdits>> edit = one.getValue().late();
-                    // The states between these edits are not stored, so they have no revision until an undo reaches
-                    // them.
+                    // States between these edits are not stored, so they have no revision until an undo reaches them.
                     String from = reached;
                     reached = UUID.randomUUID().toString();
                     one.setValue(new Change(change.video(), Json.bytes(state), from, reached, edit));
-                    state = edited(video.edits(state), edit.orElseThrow());
+                    state = video.edited(state, edit.orElseThrow());
                 }
                 return state;
             });
@@ -206,40 +184,34 @@ final class Editor {
         }
     }
 
-    private long step(long number, Supplier<List<Part>> work, Check check, Optional<Consumer<TrackEdits>> late) {
-        try {
-            publisher.enter();
-            List<Part> parts = work.get();
-            for (Part part : parts) {
-                if (!labels.card(part.video()).revision().equals(part.revision())) {
-                    throw new Conflict("Nothing was saved: " + part.video()
-                            + " was changed in another tab or by another run. The page now shows it as it is.");
-                }
+    private long step(long number, List<Part> parts, Optional<Consumer<TrackEdits>> late) {
+        for (Part part : parts) {
+            if (!labels.card(part.video()).revision().equals(part.revision())) {
+                throw new Conflict("Nothing was saved: " + part.video()
+                        + " was changed in another tab or by another run. The page now shows it as it is.");
             }
-            // All are edited as the person saw them, since saving one part of a video may change the others.
-            Map<VideoInfo, OpenLabels.Checked> edited = new LinkedHashMap<>();
-            Map<Part, byte[]> before = new LinkedHashMap<>();
-            for (Part part : parts) {
-                OpenVideo video = labels.video(part.video());
-                OpenLabels.Checked checked = part.checked().apply(video);
-                check.admit(video, checked);
-                edited.put(video.info(), checked);
-                before.put(part, Json.bytes(video.checked()));
-            }
-            edited.keySet().forEach(publisher::willEdit);
-            labels.save(edited);
-            List<Change> changes = new ArrayList<>();
-            before.forEach((part, json) -> changes.add(new Change(
-                    part.video(),
-                    json,
-                    part.revision(),
-                    labels.card(part.video()).revision(),
-                    late)));
-            remember(number, changes);
-            return number;
-        } finally {
-            publisher.leave();
         }
+        // All are edited as the person saw them, since saving one part of a video may change the others.
+        Map<VideoInfo, Checked> edited = new LinkedHashMap<>();
+        Map<Part, byte[]> before = new LinkedHashMap<>();
+        for (Part part : parts) {
+            OpenVideo video = labels.video(part.video());
+            Checked checked = part.checked().apply(video);
+            if (late.isEmpty()) {
+                check.accept(video, checked.corrections());
+            }
+            edited.put(video.info(), checked);
+            before.put(part, Json.bytes(video.checked()));
+        }
+        edited.keySet().forEach(publisher::willEdit);
+        labels.save(edited);
+        List<Change> changes = new ArrayList<>();
+        before.forEach((part, json) -> {
+            String after = labels.card(part.video()).revision();
+            changes.add(new Change(part.video(), json, part.revision(), after, late));
+        });
+        remember(number, changes);
+        return number;
     }
 
     private void remember(long step, List<Change> changes) {

@@ -10,7 +10,6 @@ import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the job that learns from the corrections of the output under review, one round at a time. Thread-safe. */
-public final class Learner implements Job.Listener, AutoCloseable {
+public final class Learner extends BackgroundTask implements Job.Listener {
     private static final Logger log = LoggerFactory.getLogger(Learner.class);
     private static final int SIGINT = 2;
     private static final Status IDLE = new Status(State.IDLE, "", 0, 0);
@@ -27,7 +26,7 @@ public final class Learner implements Job.Listener, AutoCloseable {
     private final String out;
     private final OpenLabels labels;
     private final Publisher publisher;
-    private final BackgroundTask task;
+    private final IdleTimer requests;
     private volatile StopSignal stop = new StopSignal();
     private volatile Status status = IDLE;
 
@@ -46,19 +45,23 @@ public final class Learner implements Job.Listener, AutoCloseable {
 
     /** @param requests is kept busy, so that less urgent work waits */
     Learner(Setup setup, String out, OpenLabels labels, Publisher publisher, IdleTimer requests) {
+        super("learning", "learning failed");
         this.setup = setup;
         this.out = out;
         this.labels = labels;
         this.publisher = publisher;
-        task = new BackgroundTask("learning", "learning failed", () -> {
-            if (isRunning()) {
-                status = requests.during(this::round);
-            }
-        });
-        task.start();
+        this.requests = requests;
+        start();
     }
 
-    synchronized void start() {
+    @Override
+    void work() {
+        if (isRunning()) {
+            status = requests.during(this::round);
+        }
+    }
+
+    synchronized void begin() {
         if (!isRunning()) {
             stop = new StopSignal();
             status = new Status(State.RUNNING, "Stage 1 of 3, collecting your labels…", 0, 0);
@@ -84,29 +87,27 @@ public final class Learner implements Job.Listener, AutoCloseable {
 
     private Status round() {
         // The job reads run.json, which is gone while the labels are written.
-        task.await(() ->
-                isCancelled() || !publisher.isPending() || publisher.problem().isPresent());
+        await(() -> isCancelled() || publisher.isSettled());
         try {
+            Job job = new Job(EmbeddedService::new, setup.pipeline(), this, stop);
             Optional<LearningJob.Learned> learned = isCancelled()
                     ? Optional.empty()
-                    : new Job(EmbeddedService::new, setup.pipeline(), this, stop)
-                            .run(
-                                    LearningJob.again(out, labels.start().name()),
-                                    setup.settings().get(),
-                                    out);
+                    : job.run(
+                            LearningJob.again(out, labels.start().name()),
+                            setup.settings().get(),
+                            out);
             publisher.refresh();
-            return learned.map(one -> new Status(State.DONE, outcome(one.summary()), 0, 0))
-                    .orElse(IDLE);
+            return learned.map(one -> done(one.summary())).orElse(IDLE);
         } catch (RuntimeException | OutOfMemoryError e) {
-            String cause = e instanceof FlowCutException ? e.getMessage() : e.toString();
-            log.warn("learning failed: {}", cause, e);
-            return new Status(State.FAILED, "Learning failed: " + cause, 0, 0);
+            log.warn("learning failed: {}", cause(e), e);
+            return new Status(State.FAILED, "Learning failed: " + cause(e), 0, 0);
         }
     }
 
-    private static String outcome(RunSummary labels) {
-        return "The model has labelled " + Markdown.count(labels.counts().videos(), "video") + ", with "
-                + Markdown.count(labels.counts().tracks(), "track") + ".";
+    private static Status done(RunSummary labels) {
+        String videos = Markdown.count(labels.counts().videos(), "video");
+        String tracks = Markdown.count(labels.counts().tracks(), "track");
+        return new Status(State.DONE, "The model has labelled " + videos + ", with " + tracks + ".", 0, 0);
     }
 
     @Override
@@ -133,6 +134,6 @@ public final class Learner implements Job.Listener, AutoCloseable {
     @Override
     public void close() {
         cancel();
-        task.close();
+        super.close();
     }
 }

@@ -8,13 +8,11 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An object that a person marked in one frame, and what is to become of its masks. People go on editing until these are there.
@@ -54,39 +52,33 @@ record Marked(
         if (frame < request.first() || frame >= request.end()) {
             throw FlowCutException.badInput("the marked range", "it does not have the frame of the clicks");
         }
-        List<Integer> shots = video.result().shots();
-        LabelledFrames labelled = video.info().labelled();
-        return new Marked(
-                request.video(),
-                video.info().digest(),
-                request.kind(),
-                request.track(),
-                request.kind() == Kind.ADD
-                        ? List.of()
-                        : marks(video, request.track(), frame)
-                                .orElseThrow(() ->
-                                        new Conflict("Track " + request.track() + " has changed in the meantime.")),
-                request.name().isEmpty() ? "" : Edit.Name.among(classes, request.name()),
-                frame,
-                shots.stream()
-                        .filter(cut -> cut <= frame)
-                        .reduce(Math.max(request.first(), labelled.first()), Math::max),
-                shots.stream().filter(cut -> cut > frame).reduce(Math.min(request.end(), labelled.end()), Math::min));
+        List<TrackMask> marks = request.kind() == Kind.ADD ? List.of() : marks(video, request.track(), frame);
+        if (request.kind() != Kind.ADD && marks.isEmpty()) {
+            throw new Conflict("Track " + request.track() + " has changed in the meantime.");
+        }
+        String name = request.name().isEmpty() ? "" : Edit.spelled(request.name(), classes);
+        int first = Math.max(request.first(), video.info().labelled().first());
+        int end = Math.min(request.end(), video.info().labelled().end());
+        for (int cut : video.result().shots()) {
+            first = cut <= frame ? Math.max(first, cut) : first;
+            end = cut > frame ? Math.min(end, cut) : end;
+        }
+        String digest = video.info().digest();
+        return new Marked(request.video(), digest, request.kind(), request.track(), marks, name, frame, first, end);
     }
 
-    private static Optional<List<TrackMask>> marks(OpenVideo video, int id, int frame) {
-        return video.tracks().stream()
-                .filter(track -> track.id() == id)
-                .map(Track::masks)
-                .findFirst()
-                .map(masks -> Stream.of(TrackMask.before(masks, frame), 0, masks.size() - 1)
-                        .map(at -> masks.get(Math.min(at, masks.size() - 1)))
-                        .toList());
+    /** None where there is no such track. */
+    private static List<TrackMask> marks(OpenVideo video, int id, int frame) {
+        List<TrackMask> masks = video.masks(id);
+        int last = masks.size() - 1;
+        int near = Math.min(TrackMask.before(masks, frame), last);
+        return masks.isEmpty() ? masks : List.of(masks.get(near), masks.get(0), masks.get(last));
     }
 
     /** The same, with the marks of its track as that is now. */
     Marked on(OpenVideo now) {
-        return new Marked(video, digest, kind, track, marks(now, track, frame).orElse(marks), name, frame, first, end);
+        List<TrackMask> present = marks(now, track, frame);
+        return new Marked(video, digest, kind, track, present.isEmpty() ? marks : present, name, frame, first, end);
     }
 
     /** Whether its track still has the number that the person saw. Another run may have changed that. */
@@ -110,9 +102,9 @@ record Marked(
      * @throws Conflict that says what to do
      */
     static void requireUnchanged(List<Marked> waiting, OpenVideo video, Corrections edited) {
+        String digest = video.info().digest();
         List<Marked> holding = waiting.stream()
-                .filter(one ->
-                        one.kind != Kind.ADD && one.digest.equals(video.info().digest()))
+                .filter(one -> one.kind != Kind.ADD && one.digest.equals(digest))
                 .toList();
         if (holding.isEmpty()) {
             return;
@@ -121,13 +113,13 @@ record Marked(
         List<Track> before = video.checked().corrections().merge(video.found());
         List<Track> after = edited.merge(video.found());
         for (Marked one : holding) {
-            one.target(now)
-                    .filter(id -> !pixels(before, id).equals(pixels(after, id)))
-                    .ifPresent(id -> {
-                        throw new Conflict("Nothing was saved: "
-                                + (one.kind == Kind.MEND ? "SAM is mending" : "SAM is taking an object out of")
-                                + " track " + id + " of " + one.video + ". Wait for that, or cancel it in the queue.");
-                    });
+            Optional<Integer> changed =
+                    one.target(now).filter(id -> !pixels(before, id).equals(pixels(after, id)));
+            if (changed.isPresent()) {
+                String work = one.kind == Kind.MEND ? "SAM is mending" : "SAM is taking an object out of";
+                throw new Conflict("Nothing was saved: " + work + " track " + changed.get() + " of " + one.video
+                        + ". Wait for that, or cancel it in the queue.");
+            }
         }
     }
 

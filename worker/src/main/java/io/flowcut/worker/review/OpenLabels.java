@@ -21,6 +21,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,36 +40,42 @@ final class OpenLabels {
     /** Videos whose masks stay in memory, as long as there is room. */
     private static final int OPEN = 4;
 
-    private final CorrectedOutput output;
-    private final Storage storage;
-    private final Cache<String, OpenVideo> open =
-            Caffeine.newBuilder().maximumSize(OPEN).softValues().build();
-
+    final CorrectedOutput output;
+    final Storage storage;
     private final ClassKeys keys;
     private Loaded loaded;
 
     /** Counts changes, so that a page can ask for those after its own state. */
     private long version = 1;
 
-    /**
-     * One reading of the folder.
-     *
-     * @param since the version at which it was read
-     * @param unread the videos without a card
-     */
-    private record Loaded(
-            Stamps stamps,
-            CorrectedOutput.Start start,
-            Map<String, VideoResult> videos,
-            CheckedTracks checked,
-            CompleteFrames complete,
-            ComparedTracks compared,
-            List<String> classes,
-            long since,
-            Map<String, Versioned> cards,
-            Set<String> unread) {
+    /** One reading of the folder. */
+    private final class Loaded {
+        // Taken first, so that a change during the reading is noticed later.
+        final Stamps stamps = new Stamps(storage.files(), output.root());
+        final CorrectedOutput.Start start = output.start();
+        final Map<String, VideoResult> videos = new Outcomes(storage.artifacts()).byId(start.found());
+        final List<String> classes = videos.values().stream()
+                .flatMap(video -> video.naming().stream())
+                .findFirst()
+                .map(naming -> ClassDefinitions.read(storage.artifacts(), naming.classes()))
+                .map(ClassDefinitions::names)
+                .orElse(List.of());
+        final CheckedTracks checked = output.corrections(start);
+        final CompleteFrames complete = new CompleteFrames(storage.files(), output.root(), storage.artifacts());
+        final ComparedTracks compared = new ComparedTracks(storage.files(), output.root(), videos);
+        final long sinceVersion = version;
+        final Map<String, Versioned> cards = new LinkedHashMap<>();
+        final Set<String> withoutCard = new LinkedHashSet<>(videos.keySet());
+        final Cache<String, OpenVideo> open =
+                Caffeine.newBuilder().maximumSize(OPEN).softValues().build();
+
         Checked of(VideoInfo video) {
             return new Checked(checked.of(video), complete.of(video));
+        }
+
+        OpenVideo open(VideoResult video, List<Track> found, Checked said) {
+            Provenance by = Provenance.of(start.summary().path("labelledBy").asText());
+            return OpenVideo.of(video, found, by.has(Provenance.Source.TRAINED_MODEL), said, storage.artifacts());
         }
     }
 
@@ -100,53 +107,29 @@ final class OpenLabels {
         this.storage = storage;
         keys = new ClassKeys(
                 storage.files(), output.root().resolve(OutputNames.REVIEW).resolve("keys.txt"));
-        loaded = load(output, storage, version);
-    }
-
-    private static Loaded load(CorrectedOutput output, Storage storage, long version) {
-        // Taken first, so that a change during the reading is noticed later.
-        Stamps stamps = new Stamps(storage.files(), output.root());
-        CorrectedOutput.Start start = output.start();
-        Map<String, VideoResult> videos = new Outcomes(storage.artifacts()).byId(start.found());
-        List<String> classes = videos.values().stream()
-                .flatMap(video -> video.naming().stream())
-                .findFirst()
-                .map(naming -> ClassDefinitions.read(storage.artifacts(), naming.classes())
-                        .names())
-                .orElse(List.of());
-        return new Loaded(
-                stamps,
-                start,
-                videos,
-                output.corrections(start),
-                new CompleteFrames(storage.files(), output.root(), storage.artifacts()),
-                new ComparedTracks(storage.files(), output.root(), videos),
-                classes,
-                version,
-                new LinkedHashMap<>(),
-                new LinkedHashSet<>(videos.keySet()));
+        loaded = new Loaded();
     }
 
     /** Reads the folder again if somebody else has changed it. */
     synchronized void refresh() {
-        if (loaded.stamps().haveChanged()) {
-            loaded = load(output, storage, ++version);
-            open.invalidateAll();
+        if (loaded.stamps.haveChanged()) {
+            version++;
+            loaded = new Loaded();
         }
     }
 
     synchronized CorrectedOutput.Start start() {
-        return loaded.start();
+        return loaded.start;
     }
 
     /** Those of the present reading; to be used under this object's monitor. */
     synchronized Stamps stamps() {
-        return loaded.stamps();
+        return loaded.stamps;
     }
 
     /** The classes of the run, then those that people gave. */
     synchronized List<String> classes() {
-        return Stream.concat(loaded.classes().stream(), loaded.checked().classes().stream())
+        return Stream.concat(loaded.classes.stream(), loaded.checked.classes().stream())
                 .filter(name -> !name.equals(Corrections.OBJECT))
                 .distinct()
                 .toList();
@@ -154,16 +137,14 @@ final class OpenLabels {
 
     /** The classes that deserve a key. A detector knows far more than there are keys, so then those with most tracks come first. */
     private List<String> keyed() {
-        List<String> all = classes();
-        JsonNode tracks = loaded.start().summary().at("/classes/tracks");
-        List<String> given = loaded.checked().classes();
-        return all.size() <= ClassKeys.KEYS
-                ? all
-                : all.stream()
-                        .filter(name -> tracks.path(name).asLong() > 0 || given.contains(name))
-                        .sorted(Comparator.comparingLong(
-                                name -> -tracks.path(name).asLong()))
-                        .toList();
+        List<String> all = new ArrayList<>(classes());
+        if (all.size() > ClassKeys.KEYS) {
+            JsonNode tracks = loaded.start.summary().at("/classes/tracks");
+            List<String> given = loaded.checked.classes();
+            all.removeIf(name -> tracks.path(name).asLong() <= 0 && !given.contains(name));
+            all.sort(Comparator.comparingLong(name -> -tracks.path(name).asLong()));
+        }
+        return all;
     }
 
     /** Makes the card of one more video, without keeping requests waiting; false when all have one. */
@@ -173,76 +154,66 @@ final class OpenLabels {
         Checked checked;
         synchronized (this) {
             reading = loaded;
-            if (reading.unread().isEmpty()) {
+            if (reading.withoutCard.isEmpty()) {
                 return false;
             }
-            video = result(reading.unread().iterator().next());
+            video = result(reading.withoutCard.iterator().next());
             checked = reading.of(video.info());
         }
-        VideoCard card = VideoCard.of(read(reading, video, checked), reading.compared());
+        VideoCard card = VideoCard.of(reading.open(video, found(video), checked), reading.compared);
         synchronized (this) {
-            if (reading.unread().remove(card.id())) {
-                reading.cards().put(card.id(), new Versioned(card, ++version));
+            if (reading.withoutCard.remove(card.id())) {
+                reading.cards.put(card.id(), new Versioned(card, ++version));
             }
         }
         return true;
     }
 
     synchronized Changes after(long known) {
-        boolean whole = known < loaded.since();
-        List<VideoCard> changed = loaded.cards().values().stream()
+        boolean whole = known < loaded.sinceVersion;
+        List<VideoCard> changed = loaded.cards.values().stream()
                 .filter(card -> whole || card.version() > known)
                 .map(Versioned::card)
                 .toList();
-        return new Changes(
-                version,
-                whole,
-                changed,
-                loaded.unread().size(),
-                classes(),
-                keys.of(keyed()),
-                loaded.compared().change());
+        int unread = loaded.withoutCard.size();
+        return new Changes(version, whole, changed, unread, classes(), keys.of(keyed()), loaded.compared.change());
     }
 
     synchronized VideoCard card(String id) {
-        return Optional.ofNullable(loaded.cards().get(id)).map(Versioned::card).orElseGet(() -> note(video(id)));
+        return Optional.ofNullable(loaded.cards.get(id)).map(Versioned::card).orElseGet(() -> note(video(id)));
     }
 
     synchronized OpenVideo video(String id) {
         VideoResult video = result(id);
-        return open.get(id, key -> read(loaded, video, loaded.of(video.info())));
+        return loaded.open.get(id, key -> loaded.open(video, found(video), loaded.of(video.info())));
     }
 
     synchronized Optional<LabelledFrames> labelled(String id) {
-        return Optional.ofNullable(loaded.videos().get(id))
+        return Optional.ofNullable(loaded.videos.get(id))
                 .map(video -> video.info().labelled());
     }
 
     /** As {@link Sample} knows the tracks that were found. */
     synchronized String labelling() {
-        return Sample.labelling(loaded.videos().values());
+        return Sample.labelling(loaded.videos.values());
     }
 
     synchronized Optional<Sample> sample() {
-        return Sample.read(storage.files(), output.root(), loaded.videos().values());
+        return Sample.read(storage.files(), output.root(), loaded.videos.values());
     }
 
     synchronized void save(Sample sample) {
         sample.write(storage.files(), output.root());
-        loaded.stamps().watch(Stamps.Part.CORRECTIONS);
+        loaded.stamps.watch(OutputNames.CHECKED);
     }
 
     private VideoResult result(String id) {
-        return Optional.ofNullable(loaded.videos().get(id))
+        return Optional.ofNullable(loaded.videos.get(id))
                 .orElseThrow(() -> FlowCutException.badInput(id, "the labels have no such video"));
     }
 
-    private OpenVideo read(Loaded reading, VideoResult video, Checked checked) {
-        List<Track> found = VideoTracks.read(storage.artifacts(), video).tracks();
-        boolean learned = Provenance.of(
-                        reading.start().summary().path("labelledBy").asText())
-                .has(Provenance.Source.TRAINED_MODEL);
-        return OpenVideo.of(video, found, learned, checked, storage.artifacts());
+    private List<Track> found(VideoResult video) {
+        return VideoTracks.read(storage.artifacts(), video).tracks();
     }
 
     /**
@@ -251,37 +222,31 @@ final class OpenLabels {
      * @param edited no two are copies
      */
     synchronized void save(Map<VideoInfo, Checked> edited) {
-        CheckedTracks checked = loaded.checked();
         keys.keep(keyed());
         // If the writing fails, the folder is read again: what was put must not be written with a later edit.
-        loaded.stamps().distrust(Stamps.Part.CORRECTIONS);
+        loaded.stamps.distrust(OutputNames.CHECKED);
         Map<VideoInfo, Corrections> corrections = new LinkedHashMap<>();
         edited.forEach((video, one) -> corrections.put(video, one.corrections()));
-        checked.put(corrections);
-        checked.write();
-        edited.forEach((video, one) -> loaded.complete().put(video, one.complete()));
+        loaded.checked.put(corrections);
+        loaded.checked.write();
+        edited.forEach((video, one) -> loaded.complete.put(video, one.complete()));
         Set<String> digests = edited.keySet().stream().map(VideoInfo::digest).collect(Collectors.toSet());
-        loaded.videos().forEach((id, video) -> {
+        loaded.videos.forEach((id, video) -> {
             if (digests.contains(video.info().digest())) {
-                open.asMap()
-                        .computeIfPresent(
-                                id,
-                                (key, before) -> OpenVideo.of(
-                                        video,
-                                        before.found(),
-                                        before.learned(),
-                                        loaded.of(video.info()),
-                                        storage.artifacts()));
+                OpenVideo before = loaded.open.getIfPresent(id);
+                if (before != null) {
+                    loaded.open.put(id, loaded.open(video, before.found(), loaded.of(video.info())));
+                }
                 note(video(id));
             }
         });
-        loaded.stamps().watch(Stamps.Part.CORRECTIONS);
+        loaded.stamps.watch(OutputNames.CHECKED);
     }
 
     private VideoCard note(OpenVideo video) {
-        VideoCard card = VideoCard.of(video, loaded.compared());
-        loaded.cards().put(card.id(), new Versioned(card, ++version));
-        loaded.unread().remove(card.id());
+        VideoCard card = VideoCard.of(video, loaded.compared);
+        loaded.cards.put(card.id(), new Versioned(card, ++version));
+        loaded.withoutCard.remove(card.id());
         return card;
     }
 }

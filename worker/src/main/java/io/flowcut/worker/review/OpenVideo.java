@@ -6,12 +6,15 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.corrections.TrackEdits;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.View;
 import io.flowcut.worker.report.VideoSection;
+import io.flowcut.worker.review.OpenLabels.Checked;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A video with all its masks in memory.
@@ -25,51 +28,47 @@ record OpenVideo(
         VideoResult result,
         List<Track> found,
         boolean learned,
-        OpenLabels.Checked checked,
+        Checked checked,
         List<Track> tracks,
         String revision,
         VideoSection section,
         List<Suspects.Suspect> suspects) {
 
-    static OpenVideo of(
-            VideoResult result, List<Track> found, boolean learned, OpenLabels.Checked checked, ArtifactStore store) {
+    static OpenVideo of(VideoResult result, List<Track> found, boolean learned, Checked checked, ArtifactStore store) {
         Corrections corrections = checked.corrections().on(found);
         List<Track> tracks = corrections.apply(found);
-        String revision = new Sha256()
-                .text(result.tracks().sha256())
-                .bytes(Json.bytes(checked))
-                .hex();
-        VideoSection section =
-                new VideoSection(result, tracks, corrections, View.of(result.info(), store), Frames.LONGEST);
-        return new OpenVideo(
-                result,
-                found,
-                learned,
-                checked,
-                tracks,
-                revision,
-                section,
-                Suspects.of(Suspects.Scene.of(result), tracks, checked.complete()));
+        Sha256 revision = new Sha256().text(result.tracks().sha256()).bytes(Json.bytes(checked));
+        View view = View.of(result.info(), store);
+        VideoSection section = new VideoSection(result, tracks, corrections, view, Frames.LONGEST);
+        List<Suspects.Suspect> suspects = Suspects.of(Suspects.Scene.of(result), tracks, checked.complete());
+        return new OpenVideo(result, found, learned, checked, tracks, revision.hex(), section, suspects);
     }
 
     TrackEdits edits() {
-        return edits(checked);
+        return new TrackEdits(found, checked.corrections(), checked.complete(), learned);
     }
 
-    /** Begins to edit it from other corrections. */
-    TrackEdits edits(OpenLabels.Checked from) {
-        return new TrackEdits(found, from.corrections(), from.complete(), learned);
+    /** What an edit makes of some corrections of it. */
+    Checked edited(Checked from, Consumer<TrackEdits> edit) {
+        TrackEdits edits = new TrackEdits(found, from.corrections(), from.complete(), learned);
+        edit.accept(edits);
+        return new Checked(edits.corrections(), edits.complete());
+    }
+
+    /** The masks of a track of its labels; none where there is no such track. */
+    List<TrackMask> masks(int id) {
+        return tracks.stream()
+                .filter(track -> track.id() == id)
+                .findFirst()
+                .map(Track::masks)
+                .orElse(List.of());
     }
 
     VideoInfo info() {
         return result.info();
     }
 
-    /**
-     * Returns a frame's number.
-     *
-     * @throws FlowCutException of type BadInput when the frame has no labels
-     */
+    /** The number of a frame, which is refused as bad input if it has no labels. */
     int labelled(int frame) {
         if (!info().labelled().contains(frame)) {
             throw FlowCutException.badInput(info().source().videoId(), "frame " + frame + " is not labelled");

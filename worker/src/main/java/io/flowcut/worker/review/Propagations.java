@@ -3,6 +3,7 @@ package io.flowcut.worker.review;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.ClickTracker;
@@ -33,14 +34,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The queue of marked objects. One thread propagates them in turn, and saves each as an edit. Each has a file with its masks so far, from which a
- * later server goes on.
+ * later server goes on; closing stores how far the present one has come.
  *
  * <p>An object is an edit from the moment in which it is marked, though its masks come later. So it has its place among the steps that can be undone,
  * no other edit may change the masks of its track, and its frames are not complete ({@link WaitingObjects}).
  *
  * <p>Thread-safe: the monitor of the labels guards the files and the change of a state.
  */
-final class Propagations implements AutoCloseable {
+final class Propagations extends BackgroundTask {
     private static final Logger log = LoggerFactory.getLogger(Propagations.class);
 
     /** Work that a kill loses at most. */
@@ -53,17 +54,17 @@ final class Propagations implements AutoCloseable {
     private static final int LISTED = 20;
 
     private final FileSystem files;
-    private final Location output;
     private final OpenLabels labels;
-    private final Editor editor;
     private final Publisher publisher;
     private final SamSessions sessions;
     private final IdleTimer clicks;
     private final IdleTimer requests;
-    private final BackgroundTask task;
 
     /** By their ids, which sort by time. */
     private final NavigableMap<String, QueuedObject> jobs = new ConcurrentSkipListMap<>();
+
+    /** Saves edits, unless they change the masks of a track for which an object waits. */
+    final Editor editor;
 
     private long clock;
 
@@ -74,37 +75,24 @@ final class Propagations implements AutoCloseable {
      * @param clicks since when SAM was not asked by a person
      * @param requests is kept busy, so that less urgent work waits
      */
-    Propagations(
-            FileSystem files,
-            Location output,
-            OpenLabels labels,
-            Editor editor,
-            Publisher publisher,
-            SamSessions sessions,
-            IdleTimer clicks,
-            IdleTimer requests) {
-        this.files = files;
-        this.output = output;
+    Propagations(OpenLabels labels, Publisher publisher, SamSessions sessions, IdleTimer clicks, IdleTimer requests) {
+        super("propagation", "the masks of a marked object cannot be saved yet");
         this.labels = labels;
-        this.editor = editor;
         this.publisher = publisher;
         this.sessions = sessions;
         this.clicks = clicks;
         this.requests = requests;
-        WaitingObjects.read(files, output, Stored.class)
+        files = labels.storage.files();
+        editor = new Editor(labels, publisher, this::admit);
+        WaitingObjects.read(files, labels.output.root(), Stored.class)
                 .forEach((id, stored) -> jobs.put(id, new QueuedObject(id, editor.reserve(), stored)));
-        task = new BackgroundTask("propagation", "the masks of a marked object cannot be saved yet", this::work);
-        task.start();
+        start();
     }
 
     QueuedObject add(Marked marked, ClickTool.Answer answer) {
         synchronized (labels) {
-            return add(new Stored(
-                    marked,
-                    Map.of(marked.frame(), answer.mask()),
-                    /* backwards= */ false,
-                    answer.soft(),
-                    complete(marked)));
+            Map<Integer, Rle> masks = Map.of(marked.frame(), answer.mask());
+            return add(new Stored(marked, masks, /* backwards= */ false, answer.soft(), complete(marked)));
         }
     }
 
@@ -124,13 +112,8 @@ final class Propagations implements AutoCloseable {
         return job;
     }
 
-    /**
-     * Saves an edit, as {@link Editor#apply(Edit, Editor.Check)} does.
-     *
-     * @throws Conflict also when it changes the masks of a track for which an object waits
-     */
-    long apply(Edit edit) {
-        return editor.apply(edit, this::admit);
+    private void admit(OpenVideo video, Corrections edited) {
+        Marked.requireUnchanged(unsaved().map(job -> job.marked).toList(), video, edited);
     }
 
     /** Undoes a step, as {@link Editor#undo} does. An object that still waits leaves the queue. */
@@ -145,26 +128,19 @@ final class Propagations implements AutoCloseable {
                 return undoing;
             }
             Stored again = withdrawn.get(step);
-            long undoing = again == null ? editor.undo(step, this::admit) : add(again).step;
+            long undoing = again == null ? editor.undo(step) : add(again).step;
             withdrawn.remove(step);
             return undoing;
         }
-    }
-
-    private void admit(OpenVideo video, OpenLabels.Checked edited) {
-        Marked.requireUnchanged(unsaved().map(job -> job.marked).toList(), video, edited.corrections());
     }
 
     /** @param keep whether the masks so far are saved; otherwise the object is forgotten */
     void stop(String id, boolean keep) {
         synchronized (labels) {
             QueuedObject job = jobs.get(id);
-            if (job == null) {
-                return;
-            }
-            if (!keep) {
+            if (job != null && !keep) {
                 forget(job);
-            } else if (job.isUnsaved()) {
+            } else if (job != null && job.isUnsaved()) {
                 FrameRange reached = new FrameRange(
                         job.masks.firstKey(), job.backwards ? job.marked.end() : job.masks.lastKey() + 1);
                 save(job, FrameRanges.without(job.countedOn(complete(job.marked)), List.of(reached)));
@@ -218,16 +194,13 @@ final class Propagations implements AutoCloseable {
                 .toList();
     }
 
-    Optional<String> problem() {
-        return task.problem();
-    }
-
     /** How many objects wait for the next start. */
     long unfinished() {
         return unsaved().count();
     }
 
-    private void work() {
+    @Override
+    void work() {
         jobs.values().stream().filter(QueuedObject::isOpen).findFirst().ifPresent(job -> {
             try {
                 requests.during(() -> propagate(job));
@@ -241,7 +214,7 @@ final class Propagations implements AutoCloseable {
                     throw e;
                 }
                 log.debug("a propagation failed", e);
-                job.problem = e instanceof FlowCutException ? String.valueOf(e.getMessage()) : e.toString();
+                job.problem = cause(e);
                 change(job, State.FAILED);
             }
         });
@@ -259,7 +232,7 @@ final class Propagations implements AutoCloseable {
         try (SamSessions.OnVideo sam = sessions.open(video(marked).info())) {
             View view = sam.view();
             Rle seed = Objects.requireNonNull(job.masks.get(marked.frame()));
-            view.span(view.at(marked.frame())).forEach(frame -> put(job, frame, seed));
+            view.span(view.at(marked.frame())).forEach(frame -> job.put(frame, seed));
             if (!job.backwards) {
                 int from = furthestSeen(job.masks.descendingMap());
                 follow(job, sam, from, new FrameRange(view.at(from), view.at(marked.end() - 1) + 1));
@@ -288,13 +261,6 @@ final class Propagations implements AutoCloseable {
                 .getKey();
     }
 
-    /** A frame of the view may stand for frames beyond the marked range, which keep their masks. */
-    private static void put(QueuedObject job, int frame, Rle mask) {
-        if (job.marked.first() <= frame && frame < job.marked.end()) {
-            job.masks.put(frame, mask);
-        }
-    }
-
     /** Carries the mask of a frame through a range of the view, at one end of which it lies. */
     private void follow(QueuedObject job, SamSessions.OnVideo sam, int from, FrameRange range) {
         if (range.size() == 1 || job.stopped) {
@@ -309,7 +275,7 @@ final class Propagations implements AutoCloseable {
             awaitPause();
             Propagation.Step step = propagation.next();
             Rle mask = sam.inWhole(step.mask(), step.frame());
-            sam.view().span(step.frame()).forEach(frame -> put(job, frame, mask));
+            sam.view().span(step.frame()).forEach(frame -> job.put(frame, mask));
             if (System.nanoTime() - written > CHECKPOINT.toNanos()) {
                 checkpoint(job);
                 written = System.nanoTime();
@@ -325,7 +291,7 @@ final class Propagations implements AutoCloseable {
     }
 
     private void awaitPause() {
-        task.await(() -> clicks.isIdleFor(AFTER_CLICK));
+        await(() -> clicks.isIdleFor(AFTER_CLICK));
     }
 
     private void checkpoint(QueuedObject job) {
@@ -350,7 +316,7 @@ final class Propagations implements AutoCloseable {
     }
 
     private Location file(QueuedObject job) {
-        return WaitingObjects.file(output, job.id);
+        return WaitingObjects.file(labels.output.root(), job.id);
     }
 
     /** @param lacking frames that are not complete without the masks that it did not get */
@@ -384,11 +350,5 @@ final class Propagations implements AutoCloseable {
                 .skip(LISTED)
                 .toList()
                 .forEach(old -> jobs.remove(old.id));
-    }
-
-    /** Stores how far the present object has come. */
-    @Override
-    public void close() {
-        task.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.worker.run.CorrectedOutput.Report;
@@ -12,8 +13,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Brings saved edits into the labels, whenever the person pauses. From an edit until then it has the folder's lock, so that no run of this
  * machine comes between; the labels of a run on another machine are noticed, and get the edits in place of being overwritten. Thread-safe.
  */
-final class Publisher implements AutoCloseable {
+final class Publisher extends BackgroundTask {
     /** The pause is as long as the last writing took, within these bounds: a large output would otherwise be written all the time. */
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
 
@@ -34,7 +36,7 @@ final class Publisher implements AutoCloseable {
 
     private final CorrectedOutput output;
     private final OpenLabels labels;
-    private final BackgroundTask task;
+    private final IdleTimer idle;
 
     // The monitor of the labels guards all that follows.
     private CorrectedOutput.@Nullable Writer writer;
@@ -58,24 +60,42 @@ final class Publisher implements AutoCloseable {
 
     /** @param idle since when nothing was edited */
     Publisher(CorrectedOutput output, OpenLabels labels, IdleTimer idle) {
+        super("publisher", "the edits are saved, but the labels cannot be written");
         this.output = output;
         this.labels = labels;
+        this.idle = idle;
         seen = labels.start();
         all = output.isUnfinished();
-        task = new BackgroundTask("publisher", "the edits are saved, but the labels cannot be written", () -> {
-            if (idle.isIdleFor(pause) && isPending()) {
-                publish(Report.POSTPONED);
-            }
-        });
-        task.start();
+        start();
+    }
+
+    @Override
+    void work() {
+        if (idle.isIdleFor(pause) && isPending()) {
+            publish(Report.POSTPONED);
+        }
     }
 
     /**
-     * Takes the lock and looks for changes by others; called under the monitor of the labels before an edit is checked.
+     * Makes an edit under the monitor of the labels and the folder's lock, which is given back unless edits wait.
      *
      * @throws FlowCutException of type Storage when another run is at work in the folder
      */
-    CorrectedOutput.Writer enter() {
+    <T> T locked(Supplier<T> edit) {
+        synchronized (labels) {
+            try {
+                enter();
+                return edit.get();
+            } finally {
+                if (!isPending()) {
+                    unlock();
+                }
+            }
+        }
+    }
+
+    /** Takes the lock, and looks for changes by others. */
+    private CorrectedOutput.Writer enter() {
         CorrectedOutput.Writer open = writer == null ? output.lock() : writer;
         writer = open;
         refresh();
@@ -93,14 +113,14 @@ final class Publisher implements AutoCloseable {
         }
     }
 
-    /** Notes that a video's corrections are about to change; called after {@link #enter}. */
+    /** Notes that a video's corrections are about to change; called within {@link #locked}. */
     void willEdit(VideoInfo video) {
         journal(Objects.requireNonNull(writer));
         edited.add(video.digest());
         lastEdit = Instant.now();
     }
 
-    /** Notes that the sample is about to change, whose estimate is in the summary; called after {@link #enter}. */
+    /** Notes that the sample is about to change, whose estimate is in the summary; called within {@link #locked}. */
     void willJudge() {
         journal(Objects.requireNonNull(writer));
         edited.add(NO_VIDEO);
@@ -127,13 +147,6 @@ final class Publisher implements AutoCloseable {
         }
     }
 
-    /** Gives the lock back unless edits wait; called under the monitor of the labels after an edit. */
-    void leave() {
-        if (!isPending()) {
-            unlock();
-        }
-    }
-
     private void unlock() {
         if (writer != null) {
             writer.close();
@@ -148,8 +161,9 @@ final class Publisher implements AutoCloseable {
         }
     }
 
-    Optional<String> problem() {
-        return task.problem();
+    /** Whether there is nothing to wait for: the labels have all edits, or cannot be written. */
+    boolean isSettled() {
+        return !isPending() || problem().isPresent();
     }
 
     private void publish(Report report) {
@@ -196,15 +210,9 @@ final class Publisher implements AutoCloseable {
         output.requireVideos(start);
         // Edits go on meanwhile. One that this writing sees only in part is written again by the next.
         CheckedTracks checked = output.corrections(start);
+        Predicate<VideoInfo> changed = every ? checked::has : video -> videos.contains(video.digest());
         try {
-            open.publish(
-                    start,
-                    checked,
-                    video -> every
-                            ? checked.has(video.info())
-                            : videos.contains(video.info().digest()),
-                    report,
-                    replace -> replace(stamps, replace));
+            open.publish(start, checked, video -> changed.test(video.info()), report, work -> replace(stamps, work));
         } finally {
             synchronized (labels) {
                 stamps.resume();
@@ -223,19 +231,19 @@ final class Publisher implements AutoCloseable {
             if (stamps.haveChanged() || !stamps.equals(labels.stamps())) {
                 throw new Conflict("the folder was changed by another run");
             }
-            stamps.ignore(Stamps.Part.ANNOTATIONS);
-            stamps.ignore(Stamps.Part.SUMMARY);
+            stamps.ignore(OutputNames.ANNOTATIONS);
+            stamps.ignore(OutputNames.SUMMARY);
         }
         replace.run();
         synchronized (labels) {
-            stamps.watch(Stamps.Part.ANNOTATIONS);
+            stamps.watch(OutputNames.ANNOTATIONS);
         }
     }
 
     /** Writes what is still pending, and the report. */
     @Override
     public void close() {
-        task.close();
+        super.close();
         synchronized (labels) {
             try {
                 while (isPending() || unreported) {

@@ -93,6 +93,13 @@ final class QueuedObject {
         place = Place.of(mask.box(), mask.width(), mask.height());
     }
 
+    /** A frame of the view may stand for frames beyond the marked range, which keep their masks. */
+    void put(int frame, Rle mask) {
+        if (marked.first() <= frame && frame < marked.end()) {
+            masks.put(frame, mask);
+        }
+    }
+
     Stored stored() {
         return new Stored(marked, masks, backwards, soft, completeBefore);
     }

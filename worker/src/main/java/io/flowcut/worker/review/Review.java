@@ -101,29 +101,21 @@ final class Review implements AutoCloseable {
         runtime = new ModelRuntime(models.open(), models.device(), models.threads());
         frames = new Frames(storage);
         publisher = new Publisher(output, labels, edits);
-        similarity =
-                new Similarity(labels, storage.artifacts(), frames, new ShippedEncoder(runtime), requests, publisher);
+        similarity = new Similarity(labels, publisher, frames, new ShippedEncoder(runtime), requests);
         SamSessions sessions = new SamSessions(runtime, config.pipeline().outline(), storage.artifacts(), frames);
         clicks = new ClickTool(sessions);
         sampler = new Sampler(labels, publisher);
-        propagations = new Propagations(
-                storage.files(),
-                output.root(),
-                labels,
-                new Editor(labels, publisher),
-                publisher,
-                sessions,
-                clicking,
-                requests);
+        propagations = new Propagations(labels, publisher, sessions, clicking, requests);
         learner = new Learner(learning, out, labels, publisher, requests);
-        reader = new BackgroundTask("tracks", "the tracks cannot be read", this::readAll);
+        reader = new BackgroundTask("tracks", "the tracks cannot be read") {
+            @Override
+            void work() {
+                while (labels.readNext()) {
+                    checkOpen();
+                }
+            }
+        };
         reader.start();
-    }
-
-    private void readAll() {
-        while (labels.readNext()) {
-            reader.checkOpen();
-        }
     }
 
     State state(Since request) {
@@ -140,19 +132,14 @@ final class Review implements AutoCloseable {
 
     private State state(long since, long step, List<String> problems) {
         List<String> all = new ArrayList<>(problems);
-        Stream.of(reader.problem(), publisher.problem(), similarity.problem(), propagations.problem())
-                .forEach(problem -> problem.ifPresent(all::add));
+        Stream.of(reader, publisher, similarity, propagations)
+                .forEach(task -> task.problem().ifPresent(all::add));
         // An object is saved under this monitor, so the page learns of its track and of its end together.
         synchronized (labels) {
-            return new State(
-                    labels.start().name(),
-                    labels.after(since),
-                    propagations.statuses(),
-                    learner.status(),
-                    publisher.isPending(),
-                    all,
-                    minSimilarity,
-                    step);
+            String name = labels.start().name();
+            OpenLabels.Changes changes = labels.after(since);
+            List<QueuedObject.Status> queue = propagations.statuses();
+            return new State(name, changes, queue, learner.status(), publisher.isPending(), all, minSimilarity, step);
         }
     }
 
@@ -202,7 +189,7 @@ final class Review implements AutoCloseable {
     }
 
     State save(Save request) {
-        return state(request.since(), editing(() -> propagations.apply(request.edit())), List.of());
+        return state(request.since(), editing(() -> propagations.editor.apply(request.edit())), List.of());
     }
 
     State undo(Undo request) {
@@ -235,7 +222,7 @@ final class Review implements AutoCloseable {
         } else if (unfinished() > 0) {
             throw new Conflict("Marked objects wait in the queue. Learn once they are saved, or cancel them.");
         } else {
-            learner.start();
+            learner.begin();
         }
         return new Nothing();
     }
@@ -245,15 +232,11 @@ final class Review implements AutoCloseable {
     }
 
     Sampled draw(Nothing request) {
-        sampler.draw(new Random());
-        return sample(request);
+        return new Sampled(Optional.of(sampler.draw(new Random())));
     }
 
     Sampled judge(Sampler.Verdict verdict) {
-        return urgently(() -> {
-            sampler.judge(verdict);
-            return new Sampled(sampler.shown());
-        });
+        return new Sampled(Optional.of(urgently(() -> sampler.judge(verdict))));
     }
 
     /** How many marked objects are not saved yet. */

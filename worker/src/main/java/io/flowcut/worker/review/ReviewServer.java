@@ -19,27 +19,19 @@ import org.eclipse.jetty.server.handler.GracefulHandler;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/** Serves the review of an output folder, until it is closed. */
-public final class ReviewServer implements AutoCloseable {
+/**
+ * Serves the review of an output folder, until it is closed.
+ *
+ * @param address of the page, with the token
+ * @param isLoopback whether only this machine can reach it
+ */
+public record ReviewServer(Storage storage, Review review, Server server, URI address, boolean isLoopback)
+        implements AutoCloseable {
     /** Enough for a few tabs. Each request may hold a decoder and a frame. */
     private static final int THREADS = 16;
 
     /** For which requests may go on when the server is closed; an edit among them is saved whole. */
     private static final Duration GRACE = Duration.ofSeconds(30);
-
-    private final Storage storage;
-    private final Review review;
-    private final Server server;
-    private final URI address;
-    private final boolean loopback;
-
-    private ReviewServer(Storage storage, Review review, Server server, URI address, boolean loopback) {
-        this.storage = storage;
-        this.review = review;
-        this.server = server;
-        this.address = address;
-        this.loopback = loopback;
-    }
 
     /**
      * Opens the folder and begins to listen.
@@ -86,19 +78,11 @@ public final class ReviewServer implements AutoCloseable {
                     Review opened = review) {
                 connector.close();
             }
+            String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
             throw e instanceof RuntimeException known
                     ? known
-                    : FlowCutException.config(
-                            "cannot listen on " + host + ":" + port + ": "
-                                    + Objects.requireNonNullElse(e.getCause(), e)
-                                            .getMessage(),
-                            e);
+                    : FlowCutException.config("cannot listen on " + host + ":" + port + ": " + cause, e);
         }
-    }
-
-    /** The address of the page, with the token. */
-    public URI address() {
-        return address;
     }
 
     /** How many marked objects wait for the next review. */
@@ -109,11 +93,6 @@ public final class ReviewServer implements AutoCloseable {
     /** From the verdicts on the random sample, if there are any. */
     public Optional<Estimate> estimate() {
         return review.estimate();
-    }
-
-    /** Whether only this machine can reach it. */
-    public boolean isLoopback() {
-        return loopback;
     }
 
     /**

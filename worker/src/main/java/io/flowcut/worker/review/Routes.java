@@ -34,6 +34,7 @@ final class Routes extends Handler.Abstract {
     private static final Logger log = LoggerFactory.getLogger(Routes.class);
     private static final int LONGEST_BODY = 16 << 20;
     private static final String JSON = "application/json";
+    private static final String JPEG = "image/jpeg";
     private static final String TEXT = "text/plain; charset=utf-8";
 
     /** The page's files among the program's resources. It shares those of the player with the report. */
@@ -52,43 +53,35 @@ final class Routes extends Handler.Abstract {
             .build();
 
     private final Guard guard;
-    private final Map<String, Route<?>> routes;
+    private final Map<String, Function<Request, Object>> routes = new HashMap<>();
 
-    /** @param answer gives a {@link Reply}, {@link Content} that is JSON, or an object to be written as JSON */
-    private record Route<T>(Class<T> type, Function<T, Object> answer) {}
-
-    /** @param lasting whether the address will never have other content */
-    private record Reply(int status, String type, byte[] body, boolean lasting) {
+    private record Reply(int status, String type, byte[] body) {
         static Reply text(int status, String text) {
-            return new Reply(status, TEXT, text.getBytes(StandardCharsets.UTF_8), /* lasting= */ false);
+            return new Reply(status, TEXT, text.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     Routes(Guard guard, Review review) {
         this.guard = guard;
-        routes = Map.ofEntries(
-                route("GET api/state", Review.Since.class, review::state),
-                route("GET api/video", Review.Video.class, review::video),
-                route("GET api/frame", Review.Frame.class, review::frame),
-                route(
-                        "GET api/thumbnail",
-                        Review.Tile.class,
-                        tile -> new Reply(
-                                HttpStatus.OK_200, "image/jpeg", review.thumbnail(tile), /* lasting= */ true)),
-                route("GET api/sample", Review.Nothing.class, review::sample),
-                route("POST api/similar", Review.Examples.class, review::similar),
-                route("POST api/edit", Review.Save.class, review::save),
-                route("POST api/undo", Review.Undo.class, review::undo),
-                route("POST api/mask", Review.Ask.class, review::mask),
-                route("POST api/propagate", Marked.Request.class, review::propagate),
-                route("POST api/stop", Review.Stop.class, review::stop),
-                route("POST api/learn", Review.Learn.class, review::learn),
-                route("POST api/draw", Review.Nothing.class, review::draw),
-                route("POST api/judge", Sampler.Verdict.class, review::judge));
+        route("GET api/state", Review.Since.class, review::state);
+        route("GET api/video", Review.Video.class, review::video);
+        route("GET api/frame", Review.Frame.class, review::frame);
+        route("GET api/thumbnail", Review.Tile.class, review::thumbnail);
+        route("GET api/sample", Review.Nothing.class, review::sample);
+        route("POST api/similar", Review.Examples.class, review::similar);
+        route("POST api/edit", Review.Save.class, review::save);
+        route("POST api/undo", Review.Undo.class, review::undo);
+        route("POST api/mask", Review.Ask.class, review::mask);
+        route("POST api/propagate", Marked.Request.class, review::propagate);
+        route("POST api/stop", Review.Stop.class, review::stop);
+        route("POST api/learn", Review.Learn.class, review::learn);
+        route("POST api/draw", Review.Nothing.class, review::draw);
+        route("POST api/judge", Sampler.Verdict.class, review::judge);
     }
 
-    private static <T> Map.Entry<String, Route<?>> route(String request, Class<T> type, Function<T, Object> answer) {
-        return Map.entry(request, new Route<>(type, answer));
+    /** @param answer gives the bytes of a JPEG, {@link Content} that is JSON, or an object to be written as JSON */
+    private <T> void route(String address, Class<T> type, Function<T, Object> answer) {
+        routes.put(address, request -> answer.apply(arguments(request, type)));
     }
 
     @Override
@@ -98,10 +91,12 @@ final class Routes extends Handler.Abstract {
         Reply reply = guard.refusal(given.get(HttpHeader.HOST), given.get(HttpHeader.ORIGIN), path)
                 .map(why -> Reply.text(HttpStatus.FORBIDDEN_403, why))
                 .orElseGet(() -> reply(request, guard.below(path).orElseThrow()));
+        // The address of a thumbnail never has other content.
+        boolean lasting = reply.type().equals(JPEG);
         response.setStatus(reply.status());
         response.getHeaders()
                 .put(HttpHeader.CONTENT_TYPE, reply.type())
-                .put(HttpHeader.CACHE_CONTROL, reply.lasting() ? "private, max-age=86400, immutable" : "no-store")
+                .put(HttpHeader.CACHE_CONTROL, lasting ? "private, max-age=86400, immutable" : "no-store")
                 .put("Content-Security-Policy", POLICY)
                 .put("X-Content-Type-Options", "nosniff")
                 .put("Cross-Origin-Resource-Policy", "same-origin")
@@ -112,8 +107,8 @@ final class Routes extends Handler.Abstract {
 
     private Reply reply(Request request, String path) {
         try {
-            Route<?> route = routes.get(request.getMethod() + " " + path);
-            return route == null ? file(request, path.isEmpty() ? "review/review.html" : path) : answer(route, request);
+            Function<Request, Object> route = routes.get(request.getMethod() + " " + path);
+            return route == null ? file(request, path) : answer(route.apply(request));
         } catch (Conflict e) {
             return Reply.text(HttpStatus.CONFLICT_409, String.valueOf(e.getMessage()));
         } catch (FlowCutException e) {
@@ -130,22 +125,21 @@ final class Routes extends Handler.Abstract {
     }
 
     private static Reply file(Request request, String path) throws IOException {
-        Matcher name = PAGE_FILE.matcher(path);
+        Matcher name = PAGE_FILE.matcher(path.isEmpty() ? "review/review.html" : path);
         if (request.getMethod().equals("GET") && name.matches()) {
-            try (InputStream in = Routes.class.getResourceAsStream("/io/flowcut/worker/" + path)) {
+            try (InputStream in = Routes.class.getResourceAsStream("/io/flowcut/worker/" + name.group())) {
                 if (in != null) {
                     String type = TYPES.get(name.group(2)) + "; charset=utf-8";
-                    return new Reply(HttpStatus.OK_200, type, in.readAllBytes(), /* lasting= */ false);
+                    return new Reply(HttpStatus.OK_200, type, in.readAllBytes());
                 }
             }
         }
         return Reply.text(HttpStatus.NOT_FOUND_404, "There is nothing at this address.");
     }
 
-    private static <T> Reply answer(Route<T> route, Request request) throws IOException {
-        Object answer = route.answer().apply(arguments(request, route.type()));
-        if (answer instanceof Reply reply) {
-            return reply;
+    private static Reply answer(Object answer) throws IOException {
+        if (answer instanceof byte[] image) {
+            return new Reply(HttpStatus.OK_200, JPEG, image);
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         if (answer instanceof Content content) {
@@ -153,7 +147,7 @@ final class Routes extends Handler.Abstract {
         } else {
             Json.COMPACT.writeValue(body, answer);
         }
-        return new Reply(HttpStatus.OK_200, JSON, body.toByteArray(), /* lasting= */ false);
+        return new Reply(HttpStatus.OK_200, JSON, body.toByteArray());
     }
 
     /** Those of the query, or of a POST its body. */

@@ -29,9 +29,7 @@ record SamSessions(ModelRuntime runtime, OutlineConfig outline, ArtifactStore st
         /** A mask in a frame of the view at the size of the video, and without the pixels that are not labelled. */
         Rle inWhole(Rle mask, int frame) {
             Rle whole = mask.resized(video.width(), video.height());
-            return view.lookedAt(view.start(frame))
-                    .map(labelled -> whole.and(labelled))
-                    .orElse(whole);
+            return view.lookedAt(view.start(frame)).map(whole::and).orElse(whole);
         }
 
         @Override

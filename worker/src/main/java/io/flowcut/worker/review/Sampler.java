@@ -1,22 +1,23 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.Sample;
 import io.flowcut.activities.corrections.Sample.Item;
-import io.flowcut.activities.objects.MasksByFrame;
-import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Estimate;
+import io.flowcut.worker.review.VideoCard.TrackCard;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.BiFunction;
-import java.util.function.ToIntFunction;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Draws the {@link Sample} of an output, and takes the verdicts on it. Thread-safe. */
 record Sampler(OpenLabels labels, Publisher publisher) {
@@ -48,14 +49,14 @@ record Sampler(OpenLabels labels, Publisher publisher) {
 
     Optional<Shown> shown() {
         synchronized (labels) {
-            return labels.sample()
-                    .map(sample -> new Shown(
-                            sample.drawn(),
-                            labels.after(0).unread() == 0 && !sample.labels().equals(digest()),
-                            sample.estimate().map(Estimate::sentences).orElse(List.of()),
-                            part(sample.tracks()),
-                            part(sample.frames())));
+            return labels.sample().map(this::shown);
         }
+    }
+
+    private Shown shown(Sample sample) {
+        boolean edited = labels.after(0).unread() == 0 && !sample.labels().equals(digest());
+        List<String> estimate = sample.estimate().map(Estimate::sentences).orElse(List.of());
+        return new Shown(sample.drawn(), edited, estimate, part(sample.tracks()), part(sample.frames()));
     }
 
     private String digest() {
@@ -65,116 +66,99 @@ record Sampler(OpenLabels labels, Publisher publisher) {
     }
 
     private Part part(List<Item> items) {
-        int[] judged = IntStream.range(0, items.size())
-                .filter(i -> items.get(i).hasVerdict())
-                .toArray();
-        int last = judged.length == 0 ? -1 : judged[judged.length - 1];
-        int next = IntStream.range(last + 1, items.size())
-                .filter(i -> isThere(items.get(i)))
-                .findFirst()
-                .orElse(-1);
-        return new Part(
-                judged.length, items.size(), next, last, next < 0 ? Optional.empty() : Optional.of(items.get(next)));
+        int judged = (int) items.stream().filter(Item::hasVerdict).count();
+        int last = ComputedList.of(items, Item::hasVerdict).lastIndexOf(true);
+        for (int next = last + 1; next < items.size(); next++) {
+            if (isThere(items.get(next))) {
+                return new Part(judged, items.size(), next, last, Optional.of(items.get(next)));
+            }
+        }
+        return new Part(judged, items.size(), -1, last, Optional.empty());
     }
 
     /** A track that was changed before its turn is passed over. */
     private boolean isThere(Item item) {
+        Predicate<TrackCard> same =
+                track -> track.id() == item.number() && track.look().equals(item.look());
         return item.look().isEmpty()
-                || labels.card(item.video()).tracks().stream()
-                        .anyMatch(track ->
-                                track.id() == item.number() && track.look().equals(item.look()));
+                || labels.card(item.video()).tracks().stream().anyMatch(same);
     }
 
     /** Replaces the sample and its verdicts. */
-    void draw(Random random) {
-        store(earlier -> {
+    Shown draw(Random random) {
+        return publisher.locked(() -> {
             OpenLabels.Changes all = labels.after(0);
             if (all.unread() > 0) {
                 throw new Conflict("The tracks are still being read. Try again in a moment.");
             }
-            List<Item> tracks = draw(all.videos(), video -> video.tracks().size(), TRACKS, random, (video, i) -> {
-                VideoCard.TrackCard track = video.tracks().get(i);
-                return Item.open(video.id(), track.id(), track.look());
-            });
-            List<Item> frames = draw(
-                    all.videos(),
-                    video -> video.info().labelled().count(),
-                    FRAMES,
-                    random,
-                    (video, i) -> Item.open(video.id(), video.info().labelled().frame(i), ""));
-            return Optional.of(new Sample(
-                    labels.labelling(), digest(), LocalDate.now(ZoneOffset.UTC).toString(), tracks, frames));
+            List<Item> tracks = draw(all.videos().stream().map(Sampler::tracks).toList(), TRACKS, random);
+            List<Item> frames = draw(all.videos().stream().map(Sampler::frames).toList(), FRAMES, random);
+            String today = LocalDate.now(ZoneOffset.UTC).toString();
+            return store(new Sample(labels.labelling(), digest(), today, tracks, frames));
         });
     }
 
-    /** Things of all videos in a random order, each with the same chance. */
-    private static List<Item> draw(
-            List<VideoCard> videos,
-            ToIntFunction<VideoCard> size,
-            int most,
-            Random random,
-            BiFunction<VideoCard, Integer, Item> item) {
-        long all = videos.stream().mapToLong(size::applyAsInt).sum();
-        return all == 0
-                ? List.of()
-                : random.longs(0, all)
-                        .distinct()
-                        .limit(Math.min(most, all))
-                        .mapToObj(position -> {
-                            long left = position;
-                            int video = 0;
-                            for (; left >= size.applyAsInt(videos.get(video)); video++) {
-                                left -= size.applyAsInt(videos.get(video));
-                            }
-                            return item.apply(videos.get(video), (int) left);
-                        })
-                        .toList();
+    private static List<Item> tracks(VideoCard video) {
+        return ComputedList.of(video.tracks(), track -> Item.open(video.id(), track.id(), track.look()));
     }
 
-    void judge(Verdict verdict) {
+    private static List<Item> frames(VideoCard video) {
+        LabelledFrames frames = video.info().labelled();
+        return new ComputedList<>(frames.count(), i -> Item.open(video.id(), frames.frame(i), ""));
+    }
+
+    /** Items of all videos in a random order, each with the same chance. */
+    private static List<Item> draw(List<List<Item>> videos, int most, Random random) {
+        long all = videos.stream().mapToLong(List::size).sum();
+        Set<Long> drawn = new HashSet<>();
+        List<Item> items = new ArrayList<>();
+        while (items.size() < Math.min(most, all)) {
+            long position = random.nextLong(all);
+            if (drawn.add(position)) {
+                int video = 0;
+                for (; position >= videos.get(video).size(); video++) {
+                    position -= videos.get(video).size();
+                }
+                items.add(videos.get(video).get((int) position));
+            }
+        }
+        return items;
+    }
+
+    Shown judge(Verdict verdict) {
         if (verdict.faults() < -1 || verdict.faults() > (verdict.frame() ? 10_000 : 1)) {
             throw FlowCutException.badInput("the verdict", verdict.faults() + " is not a number of faults");
         }
-        store(earlier -> earlier.map(sample -> {
+        return publisher.locked(() -> {
+            Sample sample = labels.sample()
+                    .orElseThrow(() -> new Conflict("The videos were labelled again. Draw a new sample."));
             List<Item> items = new ArrayList<>(verdict.frame() ? sample.frames() : sample.tracks());
             int at = verdict.position();
             Part part = part(items);
             boolean back = verdict.faults() < 0;
-            if (at < 0
-                    || at != (back ? part.last() : part.next())
-                    || (!back && items.get(at).number() != verdict.number())) {
+            boolean expected = at >= 0 && at == (back ? part.last() : part.next());
+            if (!expected || (!back && items.get(at).number() != verdict.number())) {
                 throw new Conflict("Nothing was saved: the sample was changed in another tab.");
             }
             Item item = items.get(at);
             int objects = verdict.frame() && !back ? masks(item) + verdict.faults() : 1;
             items.set(at, back ? item.judged(-1, 0) : item.judged(objects, verdict.faults()));
-            return new Sample(
-                    sample.labelling(),
-                    sample.labels(),
-                    sample.drawn(),
-                    verdict.frame() ? sample.tracks() : items,
-                    verdict.frame() ? items : sample.frames());
-        }));
+            List<Item> tracks = verdict.frame() ? sample.tracks() : items;
+            List<Item> frames = verdict.frame() ? items : sample.frames();
+            return store(new Sample(sample.labelling(), sample.labels(), sample.drawn(), tracks, frames));
+        });
     }
 
     private int masks(Item frame) {
-        return (int) new MasksByFrame<>(labels.video(frame.video()).tracks(), Track::masks)
-                .at(frame.number()).stream()
-                        .filter(seen -> seen.pixels().area() > 0)
-                        .count();
+        return (int) labels.video(frame.video()).tracks().stream()
+                .flatMap(track -> TrackMask.at(track.masks(), frame.number()).stream())
+                .filter(mask -> mask.mask().area() > 0)
+                .count();
     }
 
-    private void store(UnaryOperator<Optional<Sample>> change) {
-        synchronized (labels) {
-            try {
-                publisher.enter();
-                Sample sample = change.apply(labels.sample())
-                        .orElseThrow(() -> new Conflict("The videos were labelled again. Draw a new sample."));
-                publisher.willJudge();
-                labels.save(sample);
-            } finally {
-                publisher.leave();
-            }
-        }
+    private Shown store(Sample sample) {
+        publisher.willJudge();
+        labels.save(sample);
+        return shown(sample);
     }
 }

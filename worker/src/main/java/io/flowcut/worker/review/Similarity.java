@@ -1,14 +1,14 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.base.storage.ArtifactStore;
+import com.google.common.collect.Lists;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.models.encoder.Encoder;
-import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.review.VideoCard.TrackCard;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.ModelUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,23 +16,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * How alike tracks look, by the embeddings that also name tracks by example. They are computed in the pauses of the person's work, and stay in
  * the artifact store. Thread-safe.
  */
-final class Similarity implements AutoCloseable {
+final class Similarity extends BackgroundTask {
     private static final Duration PAUSE = Duration.ofMillis(700);
 
     private final OpenLabels labels;
-    private final ArtifactStore store;
     private final Frames frames;
     private final Encoder encoder;
     private final IdleTimer idle;
     private final Publisher publisher;
-    private final BackgroundTask task;
 
     /** By the look of their track. */
     private final Map<String, Embedding> embeddings = new ConcurrentHashMap<>();
@@ -49,21 +46,14 @@ final class Similarity implements AutoCloseable {
     record Scores(Map<String, Float> looks, int missing) {}
 
     /** @param idle since when the page has asked for nothing that takes the CPU */
-    Similarity(
-            OpenLabels labels,
-            ArtifactStore store,
-            Frames frames,
-            Encoder encoder,
-            IdleTimer idle,
-            Publisher publisher) {
-        this.publisher = publisher;
+    Similarity(OpenLabels labels, Publisher publisher, Frames frames, Encoder encoder, IdleTimer idle) {
+        super("embeddings", "some tracks cannot be compared");
         this.labels = labels;
-        this.store = store;
+        this.publisher = publisher;
         this.frames = frames;
         this.encoder = encoder;
         this.idle = idle;
-        task = new BackgroundTask("embeddings", "some tracks cannot be compared", this::embedChanges);
-        task.start();
+        start();
     }
 
     Scores to(List<Example> examples) {
@@ -90,7 +80,9 @@ final class Similarity implements AutoCloseable {
         return new Scores(scores, missing);
     }
 
-    private void embedChanges() {
+    /** Embeds the tracks that have changed. */
+    @Override
+    void work() {
         OpenLabels.Changes changes = labels.after(version);
         if (changes.unread() > 0) {
             return;
@@ -102,12 +94,9 @@ final class Similarity implements AutoCloseable {
                     .sorted(Comparator.comparingInt(TrackCard::frame))
                     .toList();
             try {
-                for (int first = 0; first < missing.size(); first += TrackEmbeddings.BATCH) {
+                for (List<TrackCard> batch : Lists.partition(missing, TrackEmbeddings.BATCH)) {
                     awaitPause();
-                    embed(
-                            video,
-                            missing.subList(first, Math.min(missing.size(), first + TrackEmbeddings.BATCH)),
-                            this::awaitPause);
+                    embed(video, batch, this::awaitPause);
                 }
             } catch (FlowCutException e) {
                 // One missing video does not keep the others from being compared.
@@ -121,53 +110,18 @@ final class Similarity implements AutoCloseable {
     }
 
     private void awaitPause() {
-        // The person waits for the labels too, unless they cannot be written.
-        task.await(() -> idle.isIdleFor(PAUSE)
-                && (!publisher.isPending() || publisher.problem().isPresent()));
+        // The person waits for the labels too.
+        await(() -> idle.isIdleFor(PAUSE) && publisher.isSettled());
     }
 
     /** @param between run between pieces of the work that take a fraction of a second */
     private void embed(VideoCard video, List<TrackCard> tracks, Runnable between) {
-        TrackEmbeddings stored = new TrackEmbeddings(
-                store, video.info(), tracks.stream().map(TrackCard::views).toList(), new Pausing(encoder, between));
-        stored.compute(() -> frames.open(video.info()), done -> between.run());
+        List<List<TrackMask>> views = ComputedList.of(tracks, TrackCard::views);
+        TrackEmbeddings stored = new TrackEmbeddings(labels.storage.artifacts(), video.info(), views, encoder);
+        stored.compute(() -> frames.open(video.info()), done -> between.run(), /* together= */ 1);
         List<Embedding> read = stored.read();
         for (int i = 0; i < read.size(); i++) {
             embeddings.put(tracks.get(i).look(), read.get(i));
         }
-    }
-
-    private record Pausing(Encoder encoder, Runnable between) implements Encoder {
-        @Override
-        public String identity() {
-            return encoder.identity();
-        }
-
-        @Override
-        public ModelUse model() {
-            return encoder.model();
-        }
-
-        @Override
-        public List<Embedding> embedEach(List<List<ObjectCrop>> objects) {
-            List<Embedding> embedded = new ArrayList<>();
-            for (List<ObjectCrop> views : objects) {
-                between.run();
-                embedded.add(encoder.embed(views));
-            }
-            return embedded;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    Optional<String> problem() {
-        return task.problem();
-    }
-
-    @Override
-    public void close() {
-        task.close();
     }
 }

@@ -21,6 +21,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the places of a video where an identity is likely switched or an object is likely missed, from the boxes of its tracks alone. An object
@@ -64,7 +67,7 @@ final class Suspects {
             Place place,
             String why,
             double weight,
-            Optional<FrameRange> missing) {
+            @Nullable FrameRange missing) {
         /** What it adds to the doubt about its tracks. A switch spoils a track, and a miss only leaves it short. */
         double doubt() {
             return kind.equals("switch") ? 2 * weight : weight;
@@ -92,7 +95,12 @@ final class Suspects {
         }
     }
 
-    private record Path(Track track, NavigableMap<Integer, Box> boxes, BitSet doubted) {
+    private record Path(int id, String className, NavigableMap<Integer, Box> boxes, BitSet doubted) {
+        /** Whether it is seen before a time and after it. */
+        boolean passes(int time) {
+            return boxes.firstKey() < time && time < boxes.lastKey();
+        }
+
         Box at(int time) {
             return Objects.requireNonNull(boxes.get(time));
         }
@@ -121,16 +129,13 @@ final class Suspects {
         this.video = video;
         labelled = video.labelled();
         for (Track track : tracks) {
-            Path path = new Path(track, new TreeMap<>(), new BitSet());
+            Path path = new Path(track.id(), track.className(), new TreeMap<>(), new BitSet());
             for (TrackMask mask : track.masks()) {
                 if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
                     int time = labelled.before(mask.frame());
                     path.boxes().put(time, mask.mask().box());
-                    path.doubted()
-                            .set(
-                                    time,
-                                    mask.score() <= FixedProposer.DOUBTFUL
-                                            && FrameRanges.contain(video.fixedCamera(), mask.frame()));
+                    boolean doubtful = mask.score() <= FixedProposer.DOUBTFUL;
+                    path.doubted().set(time, doubtful && FrameRanges.contain(video.fixedCamera(), mask.frame()));
                     byTime.computeIfAbsent(time, none -> new ArrayList<>()).add(path);
                 }
             }
@@ -165,7 +170,7 @@ final class Suspects {
             // The longer an object is unseen, the less is known of where it should be.
             double surprise = path.surprise(before, frames, path.at(time)) / Math.sqrt(1 + (frames - 1.0) / WINDOW);
             if (surprise > FAR) {
-                addSwitch(time, List.of(path), path.at(before).with(path.at(time)), "jumps", 0.3 + surprise / 4);
+                found.add(switched(time, path.at(before).with(path.at(time)), "jumps", 0.3 + surprise / 4, path));
             } else if (frames > 2) {
                 Motion from = centre(path.at(before));
                 Motion to = centre(path.at(time));
@@ -174,8 +179,7 @@ final class Suspects {
                 if (!isCovered(between, middle)) {
                     String why = "has no mask in " + (frames - 1) + " frames";
                     FrameRange gap = new FrameRange(labelled.frame(before) + 1, labelled.frame(time));
-                    found.add(suspect(
-                            middle, List.of(path), between, why, 0.3 + Math.min(0.3, frames / 50.0), Optional.of(gap)));
+                    found.add(suspect(middle, between, why, 0.3 + Math.min(0.3, frames / 50.0), gap, path));
                 }
             }
             before = time;
@@ -185,14 +189,14 @@ final class Suspects {
     /** Two tracks meet, and each goes on as the other one came. */
     private void crossings() {
         Map<List<Integer>, Suspect> best = new HashMap<>();
+        BinaryOperator<Suspect> likelier = BinaryOperator.maxBy(Comparator.comparingDouble(Suspect::weight));
         byTime.forEach((time, seen) -> {
             List<Box> boxes = seen.stream().map(path -> path.at(time)).toList();
             for (int i = 0; i < seen.size(); i++) {
                 for (int k = 0; k < i; k++) {
                     if (boxes.get(i).iou(boxes.get(k)) >= TOUCHING) {
                         crossing(seen.get(k), seen.get(i), time)
-                                .ifPresent(one ->
-                                        best.merge(one.tracks(), one, (a, b) -> a.weight() >= b.weight() ? a : b));
+                                .ifPresent(one -> best.merge(one.tracks(), one, likelier));
                     }
                 }
             }
@@ -204,15 +208,10 @@ final class Suspects {
     private void doubtedCrossings(Path path) {
         path.doubted().stream().forEach(time -> {
             for (Path other : byTime.getOrDefault(time, List.of())) {
-                if (other.track().id() > path.track().id()
-                        && areDoubted(path, other, time)
-                        && !areDoubted(path, other, time + 1)) {
-                    addSwitch(
-                            time,
-                            List.of(path, other),
-                            path.at(time).with(other.at(time)),
-                            "cross, and may be swapped",
-                            1);
+                boolean parting = areDoubted(path, other, time) && !areDoubted(path, other, time + 1);
+                if (parting && other.id() > path.id()) {
+                    Box both = path.at(time).with(other.at(time));
+                    found.add(switched(time, both, "cross, and may be swapped", 1, path, other));
                 }
             }
         });
@@ -225,27 +224,19 @@ final class Suspects {
     }
 
     private Optional<Suspect> crossing(Path one, Path other, int time) {
-        List<Path> both = List.of(one, other);
-        if (both.stream()
-                .anyMatch(
-                        path -> path.boxes().firstKey() >= time || path.boxes().lastKey() <= time)) {
+        if (!one.passes(time) || !other.passes(time)) {
             return Optional.empty();
         }
-        List<Motion> in =
-                both.stream().map(path -> path.velocity(time, -WINDOW)).toList();
-        List<Motion> out =
-                both.stream().map(path -> path.velocity(time, WINDOW)).toList();
-        double kept = in.get(0).to(out.get(0)) + in.get(1).to(out.get(1));
-        double swapped = in.get(0).to(out.get(1)) + in.get(1).to(out.get(0));
+        Motion in = one.velocity(time, -WINDOW);
+        Motion out = one.velocity(time, WINDOW);
+        Motion otherIn = other.velocity(time, -WINDOW);
+        Motion otherOut = other.velocity(time, WINDOW);
+        double kept = in.to(out) + otherIn.to(otherOut);
+        double swapped = in.to(otherOut) + otherIn.to(out);
         double gain = (kept - swapped) * WINDOW / Math.max(size(one.at(time)), size(other.at(time)));
+        Box both = one.at(time).with(other.at(time));
         return swapped < kept / 2 && gain > FAR / 2
-                ? Optional.of(suspect(
-                        time,
-                        both,
-                        one.at(time).with(other.at(time)),
-                        "may be swapped",
-                        0.4 + gain / 4,
-                        Optional.empty()))
+                ? Optional.of(switched(time, both, "may be swapped", 0.4 + gain / 4, one, other))
                 : Optional.empty();
     }
 
@@ -262,29 +253,22 @@ final class Suspects {
             }
             Optional<Path> next = byStart.subMap(last, false, last + LONGEST_BREAK, true).values().stream()
                     .flatMap(List::stream)
-                    .filter(other ->
-                            other.track().className().equals(path.track().className()))
+                    .filter(other -> other.className().equals(path.className()))
                     .filter(other -> distance(path, other) < FAR)
                     .min(Comparator.comparingDouble(other -> distance(path, other)));
             if (next.isPresent()) {
                 Path other = next.get();
                 int first = other.boxes().firstKey();
-                continuing.add(other.track().id());
-                addSwitch(
-                        first,
-                        List.of(path, other),
-                        other.at(first),
-                        "may be one object",
-                        0.95 - 0.7 * distance(path, other));
+                continuing.add(other.id());
+                double weight = 0.95 - 0.7 * distance(path, other);
+                found.add(switched(first, other.at(first), "may be one object", weight, path, other));
             } else {
                 missed(path, last, last + 1, "is lost here");
             }
         }
         for (Path path : paths) {
             int first = path.boxes().firstKey();
-            if (goesOn(first - 1)
-                    && isInside(path.at(first))
-                    && !continuing.contains(path.track().id())) {
+            if (goesOn(first - 1) && isInside(path.at(first)) && !continuing.contains(path.id())) {
                 missed(path, first, first - 1, "begins after this frame");
             }
         }
@@ -304,8 +288,7 @@ final class Suspects {
             FrameRange rest = unseen > seen
                     ? new FrameRange(labelled.frame(unseen), labelled.end())
                     : new FrameRange(labelled.first(), labelled.frame(seen));
-            found.add(suspect(
-                    unseen, List.of(path), path.at(seen), why, 0.3 + Math.min(0.3, length / 200.0), Optional.of(rest)));
+            found.add(suspect(unseen, path.at(seen), why, 0.3 + Math.min(0.3, length / 200.0), rest, path));
         }
     }
 
@@ -330,23 +313,17 @@ final class Suspects {
                 && box.bottom() < video.height() - margin;
     }
 
-    private void addSwitch(int time, List<Path> tracks, Box box, String why, double weight) {
-        found.add(suspect(time, tracks, box, why, weight, Optional.empty()));
+    private Suspect switched(int time, Box box, String why, double weight, Path... tracks) {
+        return suspect(time, box, why, weight, null, tracks);
     }
 
     private Suspect suspect(
-            int time, List<Path> tracks, Box box, String why, double weight, Optional<FrameRange> missing) {
-        List<Integer> ids = tracks.stream().map(path -> path.track().id()).toList();
+            int time, Box box, String why, double weight, @Nullable FrameRange missing, Path... tracks) {
+        List<Integer> ids = Stream.of(tracks).map(Path::id).toList();
         String who = ids.size() == 1 ? "track " + ids.get(0) : "tracks " + ids.get(0) + " and " + ids.get(1);
+        String kind = missing == null ? "switch" : "missed";
         Place place = Place.of(box, video.width(), video.height());
-        return new Suspect(
-                missing.isPresent() ? "missed" : "switch",
-                labelled.frame(time),
-                ids,
-                place,
-                who + " " + why,
-                Math.min(1, weight),
-                missing);
+        return new Suspect(kind, labelled.frame(time), ids, place, who + " " + why, Math.min(1, weight), missing);
     }
 
     private static Motion centre(Box box) {

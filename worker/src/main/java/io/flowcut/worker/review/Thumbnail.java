@@ -3,6 +3,7 @@ package io.flowcut.worker.review;
 import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 
@@ -35,15 +36,13 @@ final class Thumbnail {
         int height = Math.max(1, Math.min(SIDE, (int) Math.round(scale * shown.height())));
         Box place = new Box((SIDE - width) / 2, (SIDE - height) / 2, width, height);
         byte[] image = PlaneFilter.pixels(frame.cut(shown), width, height);
-        byte[] inside = Rle.encode(fitted.decode().cut(shown))
-                .resized(width, height)
-                .placed(place.left(), place.top(), SIDE, SIDE)
-                .decode()
-                .pixels();
+        BoxedMask inside = new BoxedMask(
+                place,
+                Rle.encode(fitted.decode().cut(shown)).resized(width, height).decode());
         byte[] pixels = new byte[3 * SIDE * SIDE];
         for (int y = place.top(), from = 0; y < place.bottom(); y++) {
             for (int x = place.left(); x < place.right(); x++) {
-                boolean object = isInside(inside, x, y);
+                boolean object = inside.has(x, y);
                 boolean boundary = !object && isNear(inside, x, y);
                 for (int c = 0; c < 3; c++, from++) {
                     pixels[3 * (y * SIDE + x) + c] =
@@ -66,16 +65,12 @@ final class Thumbnail {
                 side);
     }
 
-    private static boolean isNear(byte[] mask, int x, int y) {
+    private static boolean isNear(BoxedMask mask, int x, int y) {
         for (int by = -WIDTH; by <= WIDTH; by++) {
-            if (isInside(mask, x + by, y) || isInside(mask, x, y + by)) {
+            if (mask.has(x + by, y) || mask.has(x, y + by)) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static boolean isInside(byte[] mask, int x, int y) {
-        return x >= 0 && y >= 0 && x < SIDE && y < SIDE && mask[y * SIDE + x] != 0;
     }
 }

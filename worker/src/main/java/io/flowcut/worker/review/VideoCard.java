@@ -7,15 +7,17 @@ import io.flowcut.activities.evaluation.LabelChanges;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.DoubtfulTracks;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.run.ComparedTracks;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -67,66 +69,56 @@ record VideoCard(
         VideoInfo info = video.info();
         LabelledVideo whole = new LabelledVideo(0, info.source().videoId(), info.width(), info.height(), info.frames());
         int[] labelled = info.labelled().frames().toArray();
+        List<Integer> shots = video.result().shots();
+        Function<TrackMask, End> end =
+                mask -> new End(mask.frame(), Place.of(mask.mask().box(), info.width(), info.height()));
         List<TrackCard> cards = new ArrayList<>();
         for (Track track : video.tracks()) {
             boolean sure = video.section().isChecked(track);
-            DoubtfulTracks.Doubt doubt = DoubtfulTracks.judge(
-                    whole,
-                    labelled,
-                    new LabelledTrack(track.id(), 1, track.score(), track.masks()),
-                    video.result().shots());
-            double area = track.masks().stream()
-                    .mapToLong(mask -> mask.mask().area())
+            List<TrackMask> masks = track.masks();
+            LabelledTrack judged = new LabelledTrack(track.id(), 1, track.score(), masks);
+            DoubtfulTracks.Doubt doubt = DoubtfulTracks.judge(whole, labelled, judged, shots);
+            double area = masks.stream()
+                    .map(TrackMask::mask)
+                    .mapToLong(Rle::area)
                     .average()
                     .orElse(0);
             Optional<Suspects.Suspect> suspect = video.suspects().stream()
                     .filter(one -> one.tracks().contains(track.id()))
                     .findFirst();
             Optional<LabelChanges.Matched> matched = compared.of(whole.name(), track);
-            String why = Stream.of(
-                            matched.filter(LabelChanges.Matched::alone)
-                                    .map(one -> compared.change() + " by the model")
-                                    .orElse(""),
-                            suspect.map(Suspects.Suspect::summary).orElse(""),
-                            doubt.why())
-                    .filter(reason -> !reason.isEmpty())
-                    .collect(Collectors.joining("; "));
-            List<TrackMask> views = TrackEmbeddings.views(track.masks());
+            List<String> reasons = new ArrayList<>();
+            matched.filter(LabelChanges.Matched::alone)
+                    .ifPresent(one -> reasons.add(compared.change() + " by the model"));
+            suspect.map(Suspects.Suspect::summary).ifPresent(reasons::add);
+            Optional.of(doubt.why()).filter(why -> !why.isEmpty()).ifPresent(reasons::add);
+            double suspicion = suspect.map(Suspects.Suspect::doubt).orElse(0.0);
+            List<TrackMask> views = TrackEmbeddings.views(masks);
             cards.add(new TrackCard(
                     track.id(),
                     track.className(),
                     sure,
                     (float) track.score(),
                     (float) (area / info.width() / info.height()),
-                    track.masks().size(),
-                    sure
-                            ? 0
-                            : (float) (doubt.doubt()
-                                    + suspect.map(Suspects.Suspect::doubt).orElse(0.0)),
-                    sure ? "" : why,
+                    masks.size(),
+                    sure ? 0 : (float) (doubt.doubt() + suspicion),
+                    sure ? "" : String.join("; ", reasons),
                     matched.map(LabelChanges.Matched::share).orElse(0.0).floatValue(),
                     look(info, views),
                     views.get(0).frame(),
-                    Stream.of(0, track.masks().size() - 1)
-                            .map(track.masks()::get)
-                            .map(mask ->
-                                    new End(mask.frame(), Place.of(mask.mask().box(), info.width(), info.height())))
+                    Stream.of(masks.get(0), masks.get(masks.size() - 1))
+                            .map(end)
                             .toList(),
                     views));
         }
         LabelledFrames frames = info.labelled();
-        int complete = video.checked().complete().stream()
+        List<FrameRange> complete = video.checked().complete();
+        float count = complete.stream()
                 .mapToInt(range -> frames.before(range.end()) - frames.before(range.first()))
                 .sum();
-        List<UnsureFrames.Frame> unsure = video.learned()
-                ? UnsureFrames.of(
-                        frames,
-                        video.result().shots(),
-                        video.tracks(),
-                        video.checked().complete())
-                : List.of();
-        return new VideoCard(
-                whole.name(), video.revision(), List.copyOf(cards), (float) complete / frames.count(), unsure, info);
+        List<UnsureFrames.Frame> unsure =
+                video.learned() ? UnsureFrames.of(frames, shots, video.tracks(), complete) : List.of();
+        return new VideoCard(whole.name(), video.revision(), List.copyOf(cards), count / frames.count(), unsure, info);
     }
 
     private static String look(VideoInfo video, List<TrackMask> views) {
