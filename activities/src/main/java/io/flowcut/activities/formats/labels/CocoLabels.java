@@ -1,9 +1,9 @@
 package io.flowcut.activities.formats.labels;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.activities.formats.json.JsonPlace;
-import io.flowcut.activities.formats.json.Segmentations;
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -29,8 +29,8 @@ final class CocoLabels implements LabelReader {
     private long annotations;
 
     private long crowds;
-    private long withKeypoints;
-    private long boxesAroundKeypoints;
+    private boolean withKeypoints;
+    private boolean boxesAroundKeypoints = true;
     private boolean flagsByShape = true;
     private boolean writtenByTool;
     private boolean fromLabelStudio;
@@ -54,28 +54,28 @@ final class CocoLabels implements LabelReader {
     }
 
     private void note(Part part, String section, JsonPlace element) {
+        JsonNode value = element.value();
         switch (section) {
             case "images" -> {
-                Label.Image image = Label.Image.named(
-                        element.get("file_name").text(),
-                        (int) element.get("width").whole(1, Label.Image.LARGEST),
-                        (int) element.get("height").whole(1, Label.Image.LARGEST));
-                if (part.images.put(id(element.get("id")), image) != null) {
+                String name = element.get("file_name").text();
+                int width = (int) element.get("width").whole(1, Label.Image.LARGEST);
+                int height = (int) element.get("height").whole(1, Label.Image.LARGEST);
+                if (part.images.put(id(element.get("id")), Label.Image.named(name, width, height)) != null) {
                     throw element.get("id").problem("another image has this id");
                 }
             }
             case "categories" -> {
-                part.categories.put(
-                        id(element.get("id")), element.get("name").text().strip());
+                String id = id(element.get("id"));
+                part.categories.put(id, element.get("name").text().strip());
                 // That is how supervision signs its files.
-                writtenByTool |= element.value().path("supercategory").asText().equals("common-objects");
+                writtenByTool |= value.path("supercategory").asText().equals("common-objects");
             }
             // That is how Datumaro, and so CVAT, sign theirs.
             case "licenses" ->
-                writtenByTool |= element.value().path("id").asInt(-1) == 0
-                        && element.value().path("name").asText("?").isEmpty();
+                writtenByTool |= value.path("id").asInt(-1) == 0
+                        && value.path("name").asText("?").isEmpty();
             case JsonFile.INFO ->
-                fromLabelStudio |= element.value().path("contributor").asText().equals("Label Studio");
+                fromLabelStudio |= value.path("contributor").asText().equals("Label Studio");
             case "annotations" -> noteAnnotation(element);
             default -> {}
         }
@@ -91,15 +91,17 @@ final class CocoLabels implements LabelReader {
         flagsByShape &= crowd == annotation.value().path("segmentation").isObject();
         // CVAT and Datumaro give every annotation attributes, and a crowd is in no track.
         writtenByTool |= crowd && (annotation.value().has("attributes") || identity(annotation) != null);
-        Optional<Shape> place = polygons(annotation).or(() -> box(annotation)).or(() -> keypoints(annotation, 1));
-        place.ifPresent(
-                shape -> largest = Arrays.stream(shape.bounds()).map(Math::abs).reduce(largest, Math::max));
-        keypoints(annotation, 1).ifPresent(points -> {
-            double[] tight = points.bounds();
-            withKeypoints++;
-            boxesAroundKeypoints += box(annotation).map(Shape::bounds).stream()
+        Optional<double[]> place = polygons(annotation)
+                .or(() -> box(annotation))
+                .or(() -> keypoints(annotation, 1))
+                .map(Shape::bounds);
+        place.ifPresent(bounds -> largest = Arrays.stream(bounds).map(Math::abs).reduce(largest, Math::max));
+        keypoints(annotation, 1).map(Shape::bounds).ifPresent(tight -> {
+            withKeypoints = true;
+            boxesAroundKeypoints &= box(annotation)
+                    .map(Shape::bounds)
                     .filter(box -> IntStream.range(0, 4).allMatch(i -> Math.abs(box[i] - tight[i]) < 0.01))
-                    .count();
+                    .isPresent();
         });
     }
 
@@ -113,11 +115,6 @@ final class CocoLabels implements LabelReader {
                 || !(options.has(Variant.NO_CROWDS) || (flagsByShape && (writtenByTool || crowds == annotations)));
     }
 
-    /** A box that a tool has drawn tightly around the keypoints is smaller than the object. */
-    private boolean prefersKeypoints() {
-        return withKeypoints > 0 && boxesAroundKeypoints == withKeypoints;
-    }
-
     private boolean isNormalised() {
         return largest >= 0 && largest < NORMALISED;
     }
@@ -128,17 +125,10 @@ final class CocoLabels implements LabelReader {
 
     @Override
     public List<String> variant() {
-        List<String> clauses = new ArrayList<>();
-        if (crowds > 0) {
-            clauses.add(
-                    hasCrowds()
-                            ? "iscrowd marks crowds, unless you pass " + options.choosing(Variant.NO_CROWDS)
-                            : "iscrowd marks ordinary masks, unless you pass " + options.choosing(Variant.CROWDS));
-        }
-        if (isNormalised()) {
-            clauses.add("normalised");
-        }
-        return clauses;
+        String flag = hasCrowds()
+                ? "iscrowd marks crowds, unless you pass " + options.choosing(Variant.NO_CROWDS)
+                : "iscrowd marks ordinary masks, unless you pass " + options.choosing(Variant.CROWDS);
+        return List.of(crowds > 0 ? flag : "", isNormalised() ? "normalised" : "");
     }
 
     @Override
@@ -192,11 +182,11 @@ final class CocoLabels implements LabelReader {
     private Shape shape(JsonPlace annotation, Label.Image image) {
         JsonPlace mask = annotation.get("segmentation");
         if (mask.value().isObject()) {
-            return Shape.of(
-                    Segmentations.read(mask, image.width(), image.height()).orElseThrow());
+            return mask.mask(image.width(), image.height()).map(Shape::of).orElseThrow();
         }
+        // A box that a tool has drawn tightly around the keypoints is smaller than the object.
         Shape shape = polygons(annotation)
-                .or(() -> keypoints(annotation, 2).filter(any -> prefersKeypoints()))
+                .or(() -> keypoints(annotation, 2).filter(any -> withKeypoints && boxesAroundKeypoints))
                 .or(() -> box(annotation))
                 .or(() -> keypoints(annotation, 2))
                 .orElseThrow(() -> annotation.problem("has no segmentation, bbox or visible keypoints"));
@@ -205,13 +195,10 @@ final class CocoLabels implements LabelReader {
 
     private static Optional<Shape> polygons(JsonPlace annotation) {
         JsonPlace mask = annotation.get("segmentation");
-        List<double[]> polygons = mask.value().isEmpty() || mask.value().isObject()
-                ? List.of()
-                : mask.elements().stream()
-                        .map(JsonPlace::numbers)
-                        .filter(Shape::isPolygon)
-                        .toList();
-        return polygons.isEmpty() ? Optional.empty() : Optional.of(Shape.ofPolygons(polygons));
+        if (mask.value().isEmpty() || mask.value().isObject()) {
+            return Optional.empty();
+        }
+        return Shape.ofUsable(mask.elements().stream().map(JsonPlace::numbers));
     }
 
     private static Optional<Shape> box(JsonPlace annotation) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.xml.stream.XMLStreamReader;
+import org.apache.commons.lang3.math.NumberUtils;
 
 /** The attributes of the element that a reader of XML stands at. What is malformed is named with its line. */
 record CvatElement(Path file, XMLStreamReader xml) {
@@ -33,15 +34,11 @@ record CvatElement(Path file, XMLStreamReader xml) {
 
     /** A whole number from 0 that stands here as text. */
     int whole(String what, String text) {
-        try {
-            int number = Integer.parseInt(text.strip());
-            if (number >= 0) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            // Said below.
+        int number = NumberUtils.toInt(text.strip(), -1);
+        if (number < 0) {
+            throw broken(what + ": \"" + text + "\" is not a whole number");
         }
-        throw broken(what + ": \"" + text + "\" is not a whole number");
+        return number;
     }
 
     /** The number of the group that a track or a shape is in; 0 for none. */
@@ -55,21 +52,16 @@ record CvatElement(Path file, XMLStreamReader xml) {
 
     /** Numbers with some characters between them. */
     double[] coordinates(String text, String separators) {
-        return Arrays.stream(text.split("[" + separators + "]", -1))
-                .mapToDouble(this::number)
-                .toArray();
+        String[] numbers = text.split("[" + separators + "]", -1);
+        return Arrays.stream(numbers).mapToDouble(this::number).toArray();
     }
 
     private double number(String text) {
-        try {
-            double number = Double.parseDouble(text);
-            if (Double.isFinite(number)) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            // Said below.
+        double number = NumberUtils.toDouble(text, Double.NaN);
+        if (!Double.isFinite(number)) {
+            throw broken("\"" + text + "\" is not a coordinate");
         }
-        throw broken("\"" + text + "\" is not a coordinate");
+        return number;
     }
 
     int line() {

@@ -9,20 +9,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Annotations as "CVAT for video 1.1", the XML file or the zip around it, of a task, a job or a project.
@@ -36,19 +35,42 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
 
     /** @throws FlowCutException of type BadInput that names the place when it is no such file */
     public static CvatFile read(Path file) {
-        return new Parser(file).parse();
+        CvatMeta meta = new CvatMeta();
+        Deque<CvatTrack> tracks = new ArrayDeque<>();
+        Map<Integer, String> unread = new TreeMap<>();
+        walk(file, meta, (open, element) -> {
+            String section = open.size() > 1 ? open.get(1) : "";
+            if (section.equals("image")) {
+                throw element.broken("\"CVAT for images\", which cuts tracks into single frames; " + EXPORT);
+            } else if (section.equals("track") && open.size() == 2) {
+                boolean uploaded = UPLOADED.contains(element.find("source").orElse(""));
+                tracks.add(new CvatTrack(element.text("label"), element.group(), uploaded, new TreeMap<>()));
+                meta.add(tracks.getLast(), element);
+            } else if (section.equals("track")
+                    && open.size() == 3
+                    && !tracks.getLast().add(element)) {
+                String shape = "a " + element.name() + " with the label \""
+                        + tracks.getLast().label() + "\"";
+                unread.putIfAbsent(
+                        tracks.size(), "line " + element.line() + ": " + shape + " covers no area, and is left out");
+            }
+        });
+        List<CvatTask> tasks = meta.tasks();
+        if (tasks.isEmpty()) {
+            throw badInput(file, "no tracks; " + EXPORT);
+        }
+        return new CvatFile(tasks, meta.labels(), List.copyOf(unread.values()));
     }
 
     /** Shows each element as it begins, with the names of those that are open, itself last. What describes the tasks goes to {@code meta}. */
     static void walk(Path file, CvatMeta meta, BiConsumer<List<String>, CvatElement> visitor) {
-        XMLInputFactory factory = XmlNode.factory();
         List<String> open = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             in.mark(2);
             boolean zipped = in.read() == 'P' && in.read() == 'K';
             in.reset();
-            XMLStreamReader xml = factory.createXMLStreamReader(zipped ? annotations(file, in) : in);
+            XMLStreamReader xml = XmlNode.factory().createXMLStreamReader(zipped ? annotations(file, in) : in);
             while (xml.hasNext()) {
                 switch (xml.next()) {
                     case XMLStreamConstants.START_ELEMENT -> {
@@ -91,56 +113,5 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
             }
         }
         throw badInput(file, "holds no XML file; " + EXPORT);
-    }
-
-    private static final class Parser {
-        private final Path file;
-
-        private final CvatMeta meta = new CvatMeta();
-        private final List<String> unread = new ArrayList<>();
-        private @Nullable CvatTrack track;
-        private boolean isUnread;
-
-        Parser(Path file) {
-            this.file = file;
-        }
-
-        CvatFile parse() {
-            walk(file, meta, this::begin);
-            List<CvatTask> tasks = meta.tasks();
-            if (tasks.isEmpty()) {
-                throw badInput(file, "no tracks; " + EXPORT);
-            }
-            return new CvatFile(tasks, meta.labels(), unread);
-        }
-
-        private void begin(List<String> open, CvatElement element) {
-            String section = open.size() > 1 ? open.get(1) : "";
-            if (section.equals("image")) {
-                throw element.broken("\"CVAT for images\", which cuts tracks into single frames; " + EXPORT);
-            }
-
-            if (section.equals("track") && open.size() == 2) {
-
-                boolean uploaded =
-                        element.find("source").filter(UPLOADED::contains).isPresent();
-                track = new CvatTrack(element.text("label"), element.group(), uploaded, new TreeMap<>());
-                isUnread = false;
-                meta.add(track, element);
-            }
-            if (section.equals("track") && open.size() == 3) {
-                shape(element, Objects.requireNonNull(track));
-            }
-        }
-
-        private void shape(CvatElement element, CvatTrack of) {
-            Optional<CvatShape> shape = CvatShape.read(element);
-            shape.ifPresent(here -> of.shapes().put(element.whole("frame"), here));
-            if (shape.isEmpty() && !isUnread) {
-                isUnread = true;
-                unread.add("line " + element.line() + ": a " + element.name() + " with the label \"" + of.label()
-                        + "\" covers no area, and is left out");
-            }
-        }
     }
 }

@@ -1,7 +1,9 @@
 package io.flowcut.activities.formats.labels;
 
+import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
 import io.flowcut.workflows.config.ClassNames;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,27 +20,26 @@ final class CvatLabels implements LabelReader {
     private final LabelFile file;
     private final CvatMeta meta = new CvatMeta();
     private int groups;
-    private boolean hasTracks;
+    private final boolean hasTracks;
 
     /** Of the track or the image that is being read. */
     private Shapes shapes = element -> {};
 
     CvatLabels(LabelFile file) {
         this.file = file;
-        List<CvatTask.CvatTrack> last = new ArrayList<>();
+        Deque<CvatTrack> tracks = new ArrayDeque<>();
         CvatFile.walk(file.path(), meta, (open, element) -> {
             groups = Math.max(groups, element.group());
-            if (open.size() == 2 && element.name().equals("track")) {
-                hasTracks = true;
-                last.add(0, new CvatTask.CvatTrack("", 0, /* uploaded= */ false, new TreeMap<>()));
-                meta.add(last.get(0), element);
-            } else if (open.size() == 3
-                    && open.get(1).equals("track")
-                    && last.get(0).shapes().isEmpty()) {
+            boolean inTrack = open.size() > 1 && open.get(1).equals("track");
+            if (inTrack && open.size() == 2) {
+                tracks.add(new CvatTrack("", 0, /* uploaded= */ false, new TreeMap<>()));
+                meta.add(tracks.getLast(), element);
+            } else if (inTrack && open.size() == 3 && tracks.getLast().shapes().isEmpty()) {
                 // The first frames of the tracks tell how a project counts its frames.
-                CvatShape.read(element).ifPresent(shape -> last.get(0).shapes().put(element.whole("frame"), shape));
+                tracks.getLast().add(element);
             }
         });
+        hasTracks = !tracks.isEmpty();
         meta.tasks();
     }
 
@@ -49,9 +50,7 @@ final class CvatLabels implements LabelReader {
 
     @Override
     public List<String> classes() {
-        return meta.labels().stream()
-                .filter(name -> !name.equals(ClassNames.CHECK))
-                .toList();
+        return meta.labels().stream().filter(CvatLabels::isClass).toList();
     }
 
     @Override
@@ -102,17 +101,19 @@ final class CvatLabels implements LabelReader {
 
         @Override
         public void accept(CvatElement element) {
-            Optional<Label> label =
-                    shape(element, image, sink).map(shape -> new Label(image, null, category(element), shape));
-            if (label.isPresent() && element.group() > 0) {
-                grouped.merge(
-                        List.of(element.group(), element.find("label")),
-                        label.get(),
-                        (one, other) -> new Label(
-                                image, null, one.category(), one.shape().with(other.shape())));
-            } else {
-                label.ifPresent(single -> sink.accept(file, single));
-            }
+            shape(element, image, sink).ifPresent(shape -> {
+                Label label = new Label(image, null, category(element), shape);
+                if (element.group() > 0) {
+                    List<?> group = List.of(element.group(), element.find("label"));
+                    grouped.merge(
+                            group,
+                            label,
+                            (one, other) -> new Label(
+                                    image, null, one.category(), one.shape().with(shape)));
+                } else {
+                    sink.accept(file, label);
+                }
+            });
         }
 
         @Override
@@ -121,10 +122,12 @@ final class CvatLabels implements LabelReader {
         }
     }
 
+    private static boolean isClass(String label) {
+        return !label.equals(ClassNames.CHECK);
+    }
+
     private static @Nullable String category(CvatElement element) {
-        return element.find("label")
-                .filter(name -> !name.equals(ClassNames.CHECK))
-                .orElse(null);
+        return element.find("label").filter(CvatLabels::isClass).orElse(null);
     }
 
     private final class TrackShapes implements Shapes {

@@ -3,10 +3,8 @@ package io.flowcut.activities.formats.labels;
 import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,32 +33,27 @@ final class CvatMeta {
         private int offset;
 
         /** A part that begins later ends where it says, also when the length of the whole stands beside it. */
-        int shown() {
-            return start > 0 && stop >= start ? Math.min(size, (stop - start) / step + 1) : size;
+        CvatFrames frames(int offset) {
+            int shown = start > 0 && stop >= start ? Math.min(size, (stop - start) / step + 1) : size;
+            return new CvatFrames(offset + start, step, shown);
         }
 
         /** Whether all that is drawn lies in the frames of the task, when it is counted from an offset on. */
         boolean isFrom(int offset) {
-            CvatFrames frames = new CvatFrames(offset + start, step, shown());
+            CvatFrames frames = frames(offset);
             return tracks.stream()
                     .flatMap(track -> track.shapes().entrySet().stream())
                     .allMatch(shape -> shape.getValue().outside() || frames.shows(shape.getKey()));
         }
 
         CvatTask task() {
-            return new CvatTask(
-                    Stream.of(source, name).filter(text -> !text.isEmpty()).toList(),
-                    !id.isEmpty() || !source.isEmpty(),
-                    size == 0 ? Optional.empty() : Optional.of(new CvatFrames(start, step, shown())),
-                    width,
-                    height,
-                    tracks.stream().map(track -> moved(track, offset)).toList());
-        }
-
-        private static CvatTrack moved(CvatTrack track, int offset) {
-            NavigableMap<Integer, CvatShape> shapes = new TreeMap<>();
-            track.shapes().forEach((frame, shape) -> shapes.put(frame - offset, shape));
-            return track.with(shapes);
+            List<String> names =
+                    Stream.of(source, name).filter(text -> !text.isEmpty()).toList();
+            Optional<CvatFrames> shown = size == 0 ? Optional.empty() : Optional.of(frames(0));
+            List<CvatTrack> moved = tracks.stream()
+                    .map(track -> track.mapped(offset, shape -> shape))
+                    .toList();
+            return new CvatTask(names, !id.isEmpty() || !source.isEmpty(), shown, width, height, moved);
         }
     }
 

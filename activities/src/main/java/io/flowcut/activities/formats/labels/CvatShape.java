@@ -56,8 +56,7 @@ public record CvatShape(boolean keyframe, boolean outside, int layer, Area area)
      * What was painted with the brush.
      *
      * @param counts pixels along the rows of the box: outside first, then inside and outside in turn
-     * @param scaleX how many pixels of the video one of the box is wide
-     * @param scaleY the same for its height
+     * @param scaleX how many pixels of the video one of the box is wide, and {@code scaleY} how many it is high
      */
     public record Brush(int left, int top, int columns, int rows, int[] counts, double scaleX, double scaleY)
             implements Area {
@@ -90,24 +89,21 @@ public record CvatShape(boolean keyframe, boolean outside, int layer, Area area)
     /** The shape that an element is; empty for a kind that covers no area, such as points, and for one not known. */
     static Optional<CvatShape> read(CvatElement element) {
         int layer = element.find("z_order").isPresent() ? (int) element.coordinate("z_order") : 0;
-        return area(element)
-                .map(area ->
-                        new CvatShape(element.flag("keyframe", true), element.flag("outside", false), layer, area));
-    }
-
-    private static Optional<Area> area(CvatElement element) {
-        return switch (element.name()) {
-            case "polygon" -> Optional.of(polygon(element));
-            case "box" -> Optional.of(box(element));
-            case "ellipse" -> Optional.of(ellipse(element));
-            case "mask" -> Optional.of(brush(element));
-            default -> Optional.empty();
+        Area area = switch (element.name()) {
+            case "polygon" -> polygon(element);
+            case "box" -> box(element);
+            case "ellipse" -> ellipse(element);
+            case "mask" -> brush(element);
+            default -> null;
         };
+        boolean keyframe = element.flag("keyframe", true);
+        boolean outside = element.flag("outside", false);
+        return Optional.ofNullable(area).map(known -> new CvatShape(keyframe, outside, layer, known));
     }
 
     private static Area polygon(CvatElement element) {
         double[] corners = element.coordinates(element.text("points"), ";,");
-        if (corners.length < 6 || corners.length % 2 != 0) {
+        if (!Shape.isPolygon(corners)) {
             throw element.broken("a polygon needs three points with x and y");
         }
         return new Polygon(corners);

@@ -2,11 +2,11 @@ package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.track.VideoTracks;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * A task of CVAT, or one job of it, and what was drawn in it.
@@ -14,8 +14,7 @@ import java.util.TreeMap;
  * @param names what its video may be called, the surest first: the name of its file, then that of the task; none for a job
  * @param exported whether CVAT wrote it, and not FlowCut
  * @param shown the frames that it shows; empty where the file does not say, which stands for all
- * @param width width of a frame; 0 where the file does not say
- * @param height height of a frame; 0 where the file does not say
+ * @param width of a frame; like the height, 0 where the file does not say
  */
 public record CvatTask(
         List<String> names,
@@ -31,7 +30,17 @@ public record CvatTask(
      * @param shapes by frame; empty where the track is of a kind that cannot be read
      */
     public record CvatTrack(String label, int group, boolean uploaded, NavigableMap<Integer, CvatShape> shapes) {
-        CvatTrack with(NavigableMap<Integer, CvatShape> others) {
+        /** Takes the shape that an element is; returns whether it is one that covers an area. */
+        boolean add(CvatElement element) {
+            Optional<CvatShape> shape = CvatShape.read(element);
+            shape.ifPresent(here -> shapes.put(element.whole("frame"), here));
+            return shape.isPresent();
+        }
+
+        /** The same so many frames earlier, with each shape changed. */
+        CvatTrack mapped(int earlier, UnaryOperator<CvatShape> change) {
+            NavigableMap<Integer, CvatShape> others = new TreeMap<>();
+            shapes.forEach((frame, shape) -> others.put(frame - earlier, change.apply(shape)));
             return new CvatTrack(label, group, uploaded, others);
         }
 
@@ -63,12 +72,9 @@ public record CvatTask(
         }
         double x = (double) video.width() / width;
         double y = (double) video.height() / height;
-        List<CvatTrack> scaled = new ArrayList<>();
-        for (CvatTrack track : tracks) {
-            NavigableMap<Integer, CvatShape> shapes = new TreeMap<>(track.shapes());
-            shapes.replaceAll((frame, shape) -> shape.scaled(x, y));
-            scaled.add(track.with(shapes));
-        }
+        List<CvatTrack> scaled = tracks.stream()
+                .map(track -> track.mapped(0, shape -> shape.scaled(x, y)))
+                .toList();
         return new CvatTask(names, exported, shown, video.width(), video.height(), scaled);
     }
 

@@ -1,10 +1,10 @@
 package io.flowcut.activities.formats.labels;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Recognises formats that FlowCut does not read, so that they are refused by name and never taken for a similar one. */
 final class ForeignFormats {
@@ -38,23 +38,17 @@ final class ForeignFormats {
 
     /** @param keys those of the top object, or of the first element where the file is a list */
     static Optional<String> ofJson(Set<String> keys, boolean list) {
-        String name;
         if (keys.containsAll(Set.of("items", "categories"))) {
-            name = "Datumaro's own JSON";
+            return Optional.of("Datumaro's own JSON");
         } else if (keys.containsAll(Set.of("image", "annotations"))) {
-            name = list ? "CreateML JSON" : "Segment Anything's JSON";
+            return Optional.of(list ? "CreateML JSON" : "Segment Anything's JSON");
         } else if (list && keys.contains("x_min")) {
-            name = "supervision's JSON of detections";
+            return Optional.of("supervision's JSON of detections");
         } else if (list && keys.contains("category_id")) {
-            name = "COCO results, which do not name their images";
-        } else if (list
-                && keys.contains("id")
-                && Stream.of("data", "image", "video").anyMatch(keys::contains)) {
-            name = "Label Studio's own JSON";
-        } else {
-            return Optional.empty();
+            return Optional.of("COCO results, which do not name their images");
         }
-        return Optional.of(name);
+        boolean tasks = keys.contains("id") && !Collections.disjoint(keys, Set.of("data", "image", "video"));
+        return list && tasks ? Optional.of("Label Studio's own JSON") : Optional.empty();
     }
 
     /** @param headings those of a table in lower case; empty where it has none */

@@ -9,71 +9,78 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.Supplier;
 
-/** A file of a {@link LabelFolder}, wherever it lies: on a disk, in S3 or in a zip. As text, it is what messages call it. */
-public interface LabelFile {
-    /** That of a file in a zip lies below the zip's. */
-    Location location();
+/**
+ * A file of a {@link LabelFolder}, wherever it lies: on a disk, in S3 or in a zip. As text, it is what messages call it.
+ *
+ * @param entry as it was listed; only in S3 does that have a time and a stamp. The location of a file in a zip lies below the zip's
+ * @param name its path from a folder above the labels, with slashes. A folder on that path may name its video
+ * @param local gives the file on this machine, which may be a copy
+ */
+public record LabelFile(FileSystem.Entry entry, String name, boolean zipped, Opener opener, Supplier<Path> local) {
+    static final int LARGEST_IN_MEMORY = 1 << 28;
 
-    /** Its path from a folder above the labels, with slashes. A folder on that path may name its video. */
-    String name();
+    interface Opener {
+        InputStream open() throws IOException;
+    }
 
-    long size();
+    static LabelFile onDisk(Path file, String name, long size) {
+        return new LabelFile(
+                entry(Location.of(file), size),
+                name,
+                /* zipped= */ false,
+                () -> Files.newInputStream(file),
+                () -> file);
+    }
 
-    InputStream open() throws IOException;
+    static FileSystem.Entry entry(Location location, long size) {
+        return new FileSystem.Entry(location, /* folder= */ false, size, Instant.EPOCH, "");
+    }
 
-    /** The file on this machine, for readers that seek in it. That may be a copy. */
-    Path path();
+    public Location location() {
+        return entry.location();
+    }
 
-    /** As it was listed; only in S3 does that have a time and a stamp. */
-    default FileSystem.Entry entry() {
-        return new FileSystem.Entry(location(), /* folder= */ false, size(), Instant.EPOCH, "");
+    long size() {
+        return entry.size();
+    }
+
+    InputStream open() throws IOException {
+        return opener.open();
+    }
+
+    /** For readers that seek in the file. */
+    Path path() {
+        return local.get();
     }
 
     /** All of a small file. */
-    default byte[] bytes() {
-        if (size() > LabelFolder.LARGEST_IN_MEMORY) {
+    public byte[] bytes() {
+        if (size() > LARGEST_IN_MEMORY) {
             throw broken("is too large for a file of its kind: " + size() + " bytes");
         }
         try (InputStream in = open()) {
-            return in.readNBytes(LabelFolder.LARGEST_IN_MEMORY);
+            return in.readNBytes(LARGEST_IN_MEMORY);
         } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
-    default String text() {
+    String text() {
         return TextFile.text(toString(), bytes());
     }
 
-    default FlowCutException broken(String cause) {
+    FlowCutException broken(String cause) {
         return FlowCutException.badInput(this, cause);
     }
 
-    default FlowCutException unreadable(IOException cause) {
+    FlowCutException unreadable(IOException cause) {
         return broken("cannot be read: " + FlowCutException.oneLine(cause.getMessage()));
     }
 
-    /** A single file of this machine. */
-    static LabelFile of(Path file, String name) {
-        return new OnDisk(Location.of(file), name, file.toFile().length());
-    }
-
-    /** A file of this machine. */
-    record OnDisk(Location location, String name, long size) implements LabelFile {
-        @Override
-        public InputStream open() throws IOException {
-            return Files.newInputStream(path());
-        }
-
-        @Override
-        public Path path() {
-            return location.path().orElseThrow();
-        }
-
-        @Override
-        public String toString() {
-            return location.toString();
-        }
+    @Override
+    public String toString() {
+        return location().toString();
     }
 }

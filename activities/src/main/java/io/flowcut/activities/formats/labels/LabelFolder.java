@@ -1,5 +1,7 @@
 package io.flowcut.activities.formats.labels;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -13,16 +15,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.slf4j.Logger;
@@ -33,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * reader needs them. Copies lie in the scratch folder.
  */
 public final class LabelFolder implements AutoCloseable {
-    static final int LARGEST_IN_MEMORY = 1 << 28;
-
     private static final Logger LOG = LoggerFactory.getLogger(LabelFolder.class);
 
     /** Names in the path of a file. MOTChallenge names a video two folders above its file. */
@@ -42,9 +42,7 @@ public final class LabelFolder implements AutoCloseable {
 
     private final Storage storage;
     private final Location root;
-    private final StepProgress progress;
-    private final LocalCopies copies;
-    private final RemoteFiles remote;
+    private final FetchedFiles fetched;
     private final List<LabelFile> files = new ArrayList<>();
     private final List<ZipFile> zips = new ArrayList<>();
 
@@ -60,23 +58,19 @@ public final class LabelFolder implements AutoCloseable {
      */
     LabelFolder(Storage storage, Location labels, StepProgress progress) {
         this.storage = storage;
-        this.progress = progress;
-        copies = new LocalCopies(storage.artifacts().spills(), progress);
-        remote = new RemoteFiles(storage, copies, progress);
-        FileSystem.Entry named = storage.files()
-                .stat(labels)
-                .orElseThrow(() -> FlowCutException.badInput(labels, "no such file or folder"));
+        fetched = new FetchedFiles(storage, progress);
+        FileSystem.Entry named =
+                storage.files().stat(labels).orElseThrow(() -> badInput(labels, "no such file or folder"));
         boolean yaml = !named.folder() && labels.name().matches("(?is).*\\.ya?ml");
         root = yaml ? labels.parent() : labels;
         // An output of FlowCut's has the same labels in several formats.
         Optional<FileSystem.Entry> single = named.folder() || yaml
                 ? storage.files().stat(root.resolve(OutputNames.ANNOTATIONS)).filter(entry -> !entry.folder())
                 : Optional.of(named);
-        single.ifPresentOrElse(entry -> files.add(file(entry, 1)), this::walk);
+        single.ifPresentOrElse(entry -> files.add(file(entry, 1)), () -> walk(progress.tally("label files listed")));
     }
 
-    private void walk() {
-        StepProgress listed = progress.tally("label files listed");
+    private void walk(StepProgress listed) {
         // The dot makes a walk enter a folder that is a link.
         Location start = root.path().filter(Files::isSymbolicLink).isPresent() ? root.resolve(".") : root;
         storage.files().walk(start, entry -> {
@@ -112,9 +106,8 @@ public final class LabelFolder implements AutoCloseable {
         List<String> names = entry.location().names();
         int first = Math.max(0, names.size() - Math.max(LEAST_NAMES, depth + 1));
         String name = String.join("/", names.subList(first, names.size()));
-        return entry.location().path().isPresent()
-                ? new LabelFile.OnDisk(entry.location(), name, entry.size())
-                : remote.of(entry, name);
+        Optional<Path> path = entry.location().path();
+        return path.isPresent() ? LabelFile.onDisk(path.get(), name, entry.size()) : fetched.inS3(entry, name);
     }
 
     /** The user's file or folder. */
@@ -124,9 +117,10 @@ public final class LabelFolder implements AutoCloseable {
 
     /** The files whose names fit a pattern in any case, in natural order. */
     List<LabelFile> matching(String pattern) {
-        Predicate<String> fits = Pattern.compile(pattern, Pattern.CASE_INSENSITIVE | Pattern.DOTALL)
-                .asMatchPredicate();
-        return files.stream().filter(file -> fits.test(file.name())).toList();
+        Pattern fits = Pattern.compile("(?is)" + pattern);
+        return files.stream()
+                .filter(file -> fits.matcher(file.name()).matches())
+                .toList();
     }
 
     /** Puts the files of some zips in their place, as if these were folders. */
@@ -140,16 +134,12 @@ public final class LabelFolder implements AutoCloseable {
         try {
             ZipFile opened = openZip(zip.path());
             zips.add(opened);
-            opened.stream()
-                    .filter(entry ->
-                            !entry.isDirectory() && entry.getName().chars().noneMatch(Character::isISOControl))
-                    .forEach(entry -> {
-                        String path = entry.getName().replace('\\', '/').replaceFirst("^(\\.?/)+", "");
-                        if (isVisible(path)) {
-                            add(new ZippedFile(
-                                    opened, entry, zip.location().resolve(path), zip.name() + "/" + path, copies));
-                        }
-                    });
+            for (ZipEntry member : Collections.list(opened.entries())) {
+                String path = member.getName().replace('\\', '/').replaceFirst("^(\\.?/)+", "");
+                if (!member.isDirectory() && path.chars().noneMatch(Character::isISOControl) && isVisible(path)) {
+                    add(fetched.inZip(opened, member, zip.location().resolve(path), zip.name() + "/" + path));
+                }
+            }
         } catch (IOException e) {
             throw zip.broken("not a readable zip: " + FlowCutException.oneLine(e.getMessage()));
         }
@@ -172,7 +162,7 @@ public final class LabelFolder implements AutoCloseable {
 
     /** Fetches those of the files that lie in S3, all together. Returns the same files. */
     List<LabelFile> fetch(List<LabelFile> wanted) {
-        remote.fetch(wanted);
+        fetched.fetch(wanted);
         return wanted;
     }
 
@@ -181,21 +171,20 @@ public final class LabelFolder implements AutoCloseable {
         if (isListed(file.parent())) {
             return Optional.ofNullable(in(file.parent()).get(file.name()));
         }
-        return unlessDenied(() -> storage.files().stat(file))
-                .filter(entry -> !entry.folder())
-                .map(entry -> file(entry, 1));
+        List<FileSystem.Entry> found = new ArrayList<>();
+        unlessDenied(() -> storage.files().stat(file).ifPresent(found::add));
+        return found.stream().filter(entry -> !entry.folder()).findFirst().map(entry -> file(entry, 1));
     }
 
     /** A user may be allowed to read the named prefix alone. */
-    private static <T> Optional<T> unlessDenied(Supplier<Optional<T>> look) {
+    private static void unlessDenied(Runnable look) {
         try {
-            return look.get();
+            look.run();
         } catch (FlowCutException e) {
             if (!FileSystem.isDenied(e)) {
                 throw e;
             }
             LOG.info("{}", e.getMessage());
-            return Optional.empty();
         }
     }
 
@@ -204,13 +193,13 @@ public final class LabelFolder implements AutoCloseable {
         if (!isListed(folder)) {
             Map<String, LabelFile> found = new HashMap<>();
             unlessDenied(() -> {
-                Optional<FileSystem.Entry> there = storage.files().stat(folder).filter(FileSystem.Entry::folder);
-                there.ifPresent(any -> storage.files().list(folder, entry -> {
-                    if (!entry.folder()) {
-                        found.put(entry.location().name(), file(entry, 1));
-                    }
-                }));
-                return there;
+                if (storage.files().isFolder(folder)) {
+                    storage.files().list(folder, entry -> {
+                        if (!entry.folder()) {
+                            found.put(entry.location().name(), file(entry, 1));
+                        }
+                    });
+                }
             });
             folders.put(key(folder), found);
         }
@@ -227,13 +216,12 @@ public final class LabelFolder implements AutoCloseable {
 
     /** A failure that names the user's files in place of their copies. */
     FlowCutException ofOriginals(FlowCutException failure) {
-        return copies.ofOriginals(failure);
+        return fetched.ofOriginals(failure);
     }
 
     @Override
     public void close() {
-        try (copies;
-                remote) {
+        try (fetched) {
             for (ZipFile zip : zips) {
                 zip.close();
             }

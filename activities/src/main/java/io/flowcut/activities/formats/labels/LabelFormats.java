@@ -3,6 +3,7 @@ package io.flowcut.activities.formats.labels;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.json.JsonFile;
@@ -57,24 +58,6 @@ final class LabelFormats {
             folder.unpack(zips);
             recognise();
         }
-        return chosen();
-    }
-
-    List<LabelReader> readers(LabelFormat format) {
-        List<LabelFile> files = found.getOrDefault(format, List.of());
-        return switch (format) {
-            case MOT -> List.of(mot(files));
-            case YOLO -> List.of(new YoloLabels(files, LabelClasses.find(folder), options, progress));
-            case COCO -> List.of(new CocoLabels(withoutCompanions(files), options, progress));
-            case YTVIS -> files.stream().<LabelReader>map(VisLabels::new).toList();
-            case CVAT -> files.stream().<LabelReader>map(CvatLabels::new).toList();
-            case LABELME -> List.of(new LabelMeLabels(files, folder, options, progress));
-            case VOC -> List.of(new VocLabels(files, folder, progress));
-            case PNG, TIFF -> List.of(new PngLabels(format, folder.fetch(files), folder));
-        };
-    }
-
-    private LabelFormat chosen() {
         List<LabelFormat> allowed =
                 found.keySet().stream().filter(options::allows).toList();
         if (allowed.size() == 1) {
@@ -93,6 +76,21 @@ final class LabelFormats {
             cause = "no labels; expected " + LabelFormat.ALL;
         }
         throw FlowCutException.badInput(folder.root(), cause);
+    }
+
+    List<LabelReader> readers(LabelFormat format) {
+        List<LabelFile> files = found.getOrDefault(format, List.of());
+        return switch (format) {
+            // A sequence of MOTChallenge has detections beside its ground truth.
+            case MOT -> List.of(MotLabels.of(preferring(files, "/gt/"), folder, options, progress));
+            case YOLO -> List.of(new YoloLabels(files, LabelClasses.find(folder), options, progress));
+            case COCO -> List.of(new CocoLabels(withoutCompanions(files), options, progress));
+            case YTVIS -> files.stream().<LabelReader>map(VisLabels::new).toList();
+            case CVAT -> files.stream().<LabelReader>map(CvatLabels::new).toList();
+            case LABELME -> List.of(new LabelMeLabels(files, folder, options, progress));
+            case VOC -> List.of(new VocLabels(files, folder, progress));
+            case PNG, TIFF -> List.of(new PngLabels(format, folder.fetch(files), folder));
+        };
     }
 
     private void recognise() {
@@ -149,9 +147,8 @@ final class LabelFormats {
                 }
             }
         } catch (JsonProcessingException e) {
-            throw file.broken("not JSON: line "
-                    + (e.getLocation() == null ? 1 : e.getLocation().getLineNr()) + ": "
-                    + FlowCutException.oneLine(e.getOriginalMessage()));
+            int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+            throw file.broken("not JSON: line " + line + ": " + FlowCutException.oneLine(e.getOriginalMessage()));
         } catch (IOException e) {
             throw file.unreadable(e);
         }
@@ -169,12 +166,10 @@ final class LabelFormats {
     private static List<LabelFile> withoutCompanions(List<LabelFile> files) {
         Predicate<String> any = pattern ->
                 files.stream().anyMatch(file -> file.location().name().matches(pattern));
-        String companions = any.test(".*instances.*")
-                ? COCO_COMPANIONS + "|person_keypoints_.*"
-                : any.test("person_keypoints_.*") ? COCO_COMPANIONS : "";
+        String beside = any.test("person_keypoints_.*") ? COCO_COMPANIONS : "";
+        String companions = any.test(".*instances.*") ? COCO_COMPANIONS + "|person_keypoints_.*" : beside;
         return files.stream()
-                .filter(file -> !file.location().name().matches(companions)
-                        || file.location().name().contains("instances"))
+                .filter(file -> !file.location().name().matches("(?!.*instances)(" + companions + ")"))
                 .toList();
     }
 
@@ -201,9 +196,9 @@ final class LabelFormats {
             Optional<String> other = ForeignFormats.ofTable(headings);
             other.ifPresent(foreign::add);
             // YOLO's file of an image without objects is empty, or nearly so. Pascal VOC lists its images in ImageSets.
-            if (other.isEmpty()
-                    && (!rows.isEmpty() || file.size() < 5)
-                    && !file.name().contains("/ImageSets/")) {
+            boolean usable =
+                    (!rows.isEmpty() || file.size() < 5) && !file.name().contains("/ImageSets/");
+            if (other.isEmpty() && usable) {
                 sample.addAll(sample.size() < SAMPLED ? rows : List.of());
                 labels.add(file);
             }
@@ -214,15 +209,6 @@ final class LabelFormats {
                     : options.allows(LabelFormat.MOT);
             labels.forEach(file -> add(mot ? LabelFormat.MOT : LabelFormat.YOLO, file));
         }
-    }
-
-    private LabelReader mot(List<LabelFile> all) {
-        // A sequence of MOTChallenge has detections beside its ground truth.
-        List<LabelFile> files = preferring(all, "/gt/");
-        Function<LabelFile, String> info = file -> folder.find(LabelImages.follow(file.location(), "../../seqinfo.ini"))
-                .map(LabelFile::text)
-                .orElse("");
-        return MotLabels.of(files, info, LabelClasses.find(folder), options, progress);
     }
 
     /** Frames may be PNG files as well, and lie beside labels of any format. One file of a folder tells what the folder holds. */
@@ -243,9 +229,8 @@ final class LabelFormats {
                 case PALETTE -> masks.addAll(some);
                 case GREY -> masks.addAll(alone ? some : List.of());
                 case DEEP -> {
-                    if (place.names().stream()
-                            .skip(Math.max(0, place.names().size() - 2))
-                            .anyMatch("instances"::equals)) {
+                    if (place.name().equals("instances")
+                            || place.parent().name().equals("instances")) {
                         foreign.add("MOTS's images of 16 bits, whose numbers hold classes as well");
                     } else if (alone) {
                         deep.addAll(some);
@@ -263,27 +248,22 @@ final class LabelFormats {
     /** Each stack tells what it holds itself, since those of frames and of labels often share a folder. */
     private void tiffs(List<LabelFile> files) {
         boolean told = options.formats().equals(Set.of(LabelFormat.TIFF));
-        byFolder(files.stream()
-                        .filter(file -> !isVideo.test(file.location())
-                                && !isVideo.test(file.location().parent()))
-                        .toList())
-                .forEach((place, some) -> {
-                    LabelFile sample = some.get(some.size() / 2);
-                    for (List<LabelFile> alike : PngLabels.isStack(sample)
-                            ? some.stream().map(List::of).toList()
-                            : List.of(some)) {
-                        progress.finished(0);
-                        if (told || PngLabels.holdsLabels(alike.get(alike.size() / 2))) {
-                            alike.forEach(file -> add(LabelFormat.TIFF, file));
-                        }
-                    }
-                });
+        files.removeIf(file ->
+                isVideo.test(file.location()) || isVideo.test(file.location().parent()));
+        for (List<LabelFile> some : byFolder(files).values()) {
+            boolean stacks = PngLabels.isStack(some.get(some.size() / 2));
+            for (List<LabelFile> alike : stacks ? Lists.partition(some, 1) : List.of(some)) {
+                progress.finished(0);
+                if (told || PngLabels.holdsLabels(alike.get(alike.size() / 2))) {
+                    alike.forEach(file -> add(LabelFormat.TIFF, file));
+                }
+            }
+        }
     }
 
     private static Map<Location, List<LabelFile>> byFolder(List<LabelFile> files) {
-        return files.stream()
-                .collect(Collectors.groupingBy(
-                        file -> file.location().parent(), LinkedHashMap::new, Collectors.toList()));
+        Function<LabelFile, Location> parent = file -> file.location().parent();
+        return files.stream().collect(Collectors.groupingBy(parent, LinkedHashMap::new, Collectors.toList()));
     }
 
     /** Those in a folder of this name, if there are any. */

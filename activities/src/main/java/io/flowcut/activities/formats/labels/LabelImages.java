@@ -58,10 +58,9 @@ final class LabelImages {
         Stream<String> others = at < 0 ? Stream.empty() : IMAGE_FOLDERS.stream().map(name -> up + name + down);
         // The masks of Pascal VOC are images themselves.
         Stream<String> beside = folder.name().equals(VocLabels.INSTANCES) ? Stream.empty() : Stream.of("");
+        String stem = Location.stem(labels.location().name());
         return Stream.concat(beside, others)
-                .flatMap(path -> find(
-                        follow(folder, path), Location.stem(labels.location().name()))
-                        .stream())
+                .flatMap(path -> find(follow(folder, path), stem).stream())
                 .findFirst();
     }
 

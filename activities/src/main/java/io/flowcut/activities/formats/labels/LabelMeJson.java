@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.activities.formats.json.JsonPlace;
+import io.flowcut.activities.formats.labels.LabelMeLabels.Page;
+import io.flowcut.activities.formats.labels.LabelMeLabels.Part;
 import io.flowcut.activities.image.FrameSize;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,12 +14,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /** Parses the JSON file of one image, as LabelMe, X-AnyLabeling and supervision write it. */
 final class LabelMeJson {
     private LabelMeJson() {}
 
-    static LabelMeLabels.Page read(LabelFile file) {
+    static Page read(LabelFile file) {
         JsonPlace root;
         try (JsonParser parser = JsonFile.parser(new ByteArrayInputStream(file.bytes()))) {
             root = new JsonPlace(file.toString(), "", parser.readValueAsTree());
@@ -26,19 +30,17 @@ final class LabelMeJson {
         }
         int width = side(root.get("imageWidth"));
         int height = side(root.get("imageHeight"));
-        List<LabelMeLabels.Part> parts = new ArrayList<>();
+        List<Part> parts = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (JsonPlace shape : root.get("shapes").elements()) {
             JsonPlace group = shape.get("group_id");
             Long number = group.isMissing() || group.isNull() ? null : Long.valueOf(group.whole(0, Long.MAX_VALUE));
             String label = shape.get("label").text().strip();
-            boolean known = kind(shape).matches("polygon|line|linestrip");
-            shape(shape, width, height)
-                    .ifPresentOrElse(
-                            read -> parts.add(new LabelMeLabels.Part(label, number, read)),
-                            () -> unread.add(known ? Shape.NO_AREA : "shapes of an unknown type"));
+            String reason = kind(shape).matches("polygon|line|linestrip") ? Shape.NO_AREA : "shapes of an unknown type";
+            Optional<Shape> read = shape(shape, width, height);
+            read.ifPresentOrElse(area -> parts.add(new Part(label, number, area)), () -> unread.add(reason));
         }
-        return new LabelMeLabels.Page(root.value().path("imagePath").asText(""), width, height, parts, unread);
+        return new Page(root.value().path("imagePath").asText(""), width, height, parts, unread);
     }
 
     private static String kind(JsonPlace shape) {
@@ -51,14 +53,8 @@ final class LabelMeJson {
     }
 
     private static Optional<Shape> shape(JsonPlace shape, int width, int height) {
-        JsonPlace list = shape.get("points");
-        double[] points = list.elements().stream()
-                .flatMapToDouble(point -> {
-                    if (point.elements().size() != 2) {
-                        throw point.problem("expected x and y");
-                    }
-                    return point.elements().stream().mapToDouble(JsonPlace::finite);
-                })
+        double[] points = shape.get("points").elements().stream()
+                .flatMapToDouble(LabelMeJson::point)
                 .toArray();
         String kind = kind(shape);
         if (points.length < (kind.startsWith("point") ? 2 : 4)) {
@@ -66,8 +62,7 @@ final class LabelMeJson {
         }
         double[] box = Shape.of(Shape.Kind.POINTS, points).bounds();
         return switch (kind) {
-            case "polygon" ->
-                Optional.of(points).filter(Shape::isPolygon).map(corners -> Shape.ofPolygons(List.of(corners)));
+            case "polygon" -> Shape.ofUsable(Stream.of(points));
             // The box of an oriented rectangle leaves it to SAM to find the object in it.
             case "rectangle", "oriented_rectangle", "rotation" -> Optional.of(Shape.of(Shape.Kind.BOX, box));
             case "circle" -> Optional.of(circle(points));
@@ -75,6 +70,13 @@ final class LabelMeJson {
             case "mask" -> Optional.of(mask(shape.get("mask"), (int) box[0], (int) box[1], width, height));
             default -> Optional.empty();
         };
+    }
+
+    private static DoubleStream point(JsonPlace point) {
+        if (point.elements().size() != 2) {
+            throw point.problem("expected x and y");
+        }
+        return DoubleStream.of(point.numbers());
     }
 
     /** @param points the centre, and a point on the circle */

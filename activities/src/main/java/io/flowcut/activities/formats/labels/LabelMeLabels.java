@@ -34,7 +34,11 @@ final class LabelMeLabels implements LabelReader {
      */
     record Page(String path, int width, int height, List<Part> parts, List<String> unread) {}
 
-    record Part(String label, @Nullable Long group, Shape shape) {}
+    record Part(String label, @Nullable Long group, Shape shape) {
+        Part with(Part other) {
+            return new Part(label.equals(other.label) ? label : "", group, shape.with(other.shape));
+        }
+    }
 
     LabelMeLabels(List<LabelFile> files, LabelFolder folder, ReadOptions options, StepProgress progress) {
         this.files = files;
@@ -48,9 +52,9 @@ final class LabelMeLabels implements LabelReader {
         for (LabelFile file : files) {
             for (Part part : objects(page(file))) {
                 if (isObject(part)) {
-                    consistent &= part.group() != null
-                            && labels.computeIfAbsent(part.group(), none -> part.label())
-                                    .equals(part.label());
+                    Long group = part.group();
+                    consistent &=
+                            group != null && part.label().equals(labels.computeIfAbsent(group, none -> part.label()));
                 }
             }
             progress.finished(0);
@@ -81,13 +85,8 @@ final class LabelMeLabels implements LabelReader {
             boolean points = part.shape().kind() == Shape.Kind.POINTS;
             if (!points || part.group() == null || !areas.contains(part.group())) {
                 // The keypoints of one object have different labels.
-                objects.merge(
-                        part.group() == null ? new Object() : List.of(part.group(), points ? "" : part.label()),
-                        part,
-                        (one, other) -> new Part(
-                                one.label().equals(other.label()) ? one.label() : "",
-                                one.group(),
-                                one.shape().with(other.shape())));
+                Object key = part.group() == null ? new Object() : List.of(part.group(), points ? "" : part.label());
+                objects.merge(key, part, Part::with);
             }
         }
         return List.copyOf(objects.values());
@@ -95,12 +94,8 @@ final class LabelMeLabels implements LabelReader {
 
     @Override
     public List<String> variant() {
-        if (isXml(files.get(0))) {
-            return List.of("XML");
-        }
-        return identities
-                ? List.of("JSON", "groups are identities, unless you pass " + options.choosing(Variant.NO_IDENTITIES))
-                : List.of("JSON");
+        String groups = "groups are identities, unless you pass " + options.choosing(Variant.NO_IDENTITIES);
+        return isXml(files.get(0)) ? List.of("XML") : List.of("JSON", identities ? groups : "");
     }
 
     @Override
@@ -126,9 +121,7 @@ final class LabelMeLabels implements LabelReader {
     /** The image where it lies in another folder, whose name may be that of its video. */
     private Optional<LabelFile> elsewhere(LabelFile labels, String written) {
         String path = written.replace('\\', '/');
-        if (!path.contains("/")
-                || path.matches("(?s)(/|\\w:).*")
-                || path.chars().anyMatch(Character::isISOControl)) {
+        if (!path.contains("/") || path.matches("(?s)(/|\\w:|.*\\p{Cc}).*")) {
             return Optional.empty();
         }
         Location image = LabelImages.follow(labels.location().parent(), path);

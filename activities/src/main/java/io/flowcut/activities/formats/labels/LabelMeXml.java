@@ -1,6 +1,8 @@
 package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.labels.LabelMeLabels.Page;
+import io.flowcut.activities.formats.labels.LabelMeLabels.Part;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +22,12 @@ final class LabelMeXml {
     /** Pascal VOC has the same root. */
     static boolean fits(XmlNode root) {
         return root.find("imagesize").isPresent()
-                || root.all("object").stream()
-                        .anyMatch(object -> object.find("deleted").isPresent());
+                || !root.all("object", "deleted").isEmpty();
     }
 
-    static LabelMeLabels.Page read(LabelFile file, LabelFolder folder) {
+    static Page read(LabelFile file, LabelFolder folder) {
         XmlNode root = XmlNode.read(file);
-        List<LabelMeLabels.Part> parts = new ArrayList<>();
+        List<Part> parts = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (XmlNode object : root.all("object")) {
             if (object.text("deleted").equals("1")) {
@@ -38,24 +39,18 @@ final class LabelMeXml {
                     .map(segment -> mask(segment, folder))
                     .or(() -> object.find("polygon").flatMap(LabelMeXml::polygon))
                     .ifPresentOrElse(
-                            shape -> parts.add(new LabelMeLabels.Part(object.text("name"), identity, shape)),
+                            shape -> parts.add(new Part(object.text("name"), identity, shape)),
                             () -> unread.add(Shape.NO_AREA));
         }
-        Optional<XmlNode> size = root.find("imagesize");
-        return new LabelMeLabels.Page(
-                "",
-                size.map(one -> one.side("ncols")).orElse(0),
-                size.map(one -> one.side("nrows")).orElse(0),
-                parts,
-                unread);
+        return new Page("", root.side("imagesize", "ncols"), root.side("imagesize", "nrows"), parts, unread);
     }
 
     private static Optional<Shape> polygon(XmlNode polygon) {
-        double[] corners = polygon.all("pt").stream()
-                .flatMapToDouble(point ->
-                        DoubleStream.of(point.get("x").number(), point.get("y").number()))
-                .toArray();
-        return Shape.isPolygon(corners) ? Optional.of(Shape.ofPolygons(List.of(corners))) : Optional.empty();
+        DoubleStream.Builder corners = DoubleStream.builder();
+        for (XmlNode point : polygon.all("pt")) {
+            corners.add(point.get("x").number()).add(point.get("y").number());
+        }
+        return Shape.ofUsable(Stream.of(corners.build().toArray()));
     }
 
     /** Its image lies in Masks where the XML file lies in Annotations, or beside the file. */

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  */
 interface LabelReader {
 
-    /** What it has decided, as clauses. Where another reading is possible, a clause names the option for that. */
+    /** What it has decided, as clauses, of which empty ones are left out. Where another reading is possible, a clause names the option for that. */
     default List<String> variant() {
         return List.of();
     }

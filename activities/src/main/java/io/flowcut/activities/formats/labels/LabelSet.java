@@ -104,13 +104,11 @@ public final class LabelSet {
 
     private Label asChosen(Label label) {
         Shape shape = label.shape();
-        return new Label(
-                label.image(),
-                options.has(Variant.NO_IDENTITIES) && !marksOutside() ? null : label.identity(),
-                label.category(),
-                options.has(Variant.BOXES) && shape.kind() == Shape.Kind.POLYGONS
-                        ? Shape.of(Shape.Kind.BOX, shape.bounds())
-                        : shape);
+        Long identity = options.has(Variant.NO_IDENTITIES) && !marksOutside() ? null : label.identity();
+        if (options.has(Variant.BOXES) && shape.kind() == Shape.Kind.POLYGONS) {
+            shape = Shape.of(Shape.Kind.BOX, shape.bounds());
+        }
+        return new Label(label.image(), identity, label.category(), shape);
     }
 
     /** The image that a label was drawn on; empty where it does not lie near the label's file. */
@@ -134,11 +132,11 @@ public final class LabelSet {
 
     /** @param decisions what the caller has decided, as clauses */
     public LabelSummary summary(Collection<String> decisions) {
-        return counter.summary(
-                folder.root().toString(),
-                format().title(),
-                Stream.concat(readers.stream().flatMap(reader -> reader.variant().stream()), decisions.stream())
-                        .distinct()
-                        .toList());
+        List<String> clauses = Stream.concat(
+                        readers.stream().flatMap(reader -> reader.variant().stream()), decisions.stream())
+                .filter(clause -> !clause.isEmpty())
+                .distinct()
+                .toList();
+        return counter.summary(folder.root().toString(), format.title(), clauses);
     }
 }

@@ -5,6 +5,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,12 +14,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * MOTChallenge and MOTS text: a file for each video, with a row for each object in each frame; see {@link MotColumns}. Pixels count from 1.
+ *
+ * @param info the text of a file's seqinfo.ini; empty where it has none
  */
-public final class MotLabels implements LabelReader {
+public record MotLabels(
+        List<LabelFile> files, Function<LabelFile, String> info, MotColumns layout, MotClasses numbering)
+        implements LabelReader {
     /** The classes of MOT16 and later, from 1. */
     public static final List<String> CLASSES = List.of(
             "pedestrian",
@@ -40,25 +44,11 @@ public final class MotLabels implements LabelReader {
 
     private static final Pattern BENCHMARK = Pattern.compile("\\bMOTS?\\d\\d-\\d\\d");
 
-    private final List<LabelFile> files;
-    private final Function<LabelFile, String> info;
-    private final MotColumns layout;
-    private final MotClasses classes;
-
-    private MotLabels(List<LabelFile> files, Function<LabelFile, String> info, MotColumns layout, MotClasses classes) {
-        this.files = files;
-        this.info = info;
-        this.layout = layout;
-        this.classes = classes;
-    }
-
-    /** @param info the text of a file's seqinfo.ini; empty where it has none */
-    static MotLabels of(
-            List<LabelFile> files,
-            Function<LabelFile, String> info,
-            Optional<LabelClasses> list,
-            ReadOptions options,
-            StepProgress progress) {
+    static MotLabels of(List<LabelFile> files, LabelFolder folder, ReadOptions options, StepProgress progress) {
+        Function<LabelFile, String> info = file -> folder.find(LabelImages.follow(file.location(), "../../seqinfo.ini"))
+                .map(LabelFile::text)
+                .orElse("");
+        Optional<LabelClasses> list = LabelClasses.find(folder);
         MotColumns layout = new MotColumns(files, progress);
         LabelFile file = files.get(0);
         String sequence = info.apply(file);
@@ -75,15 +65,17 @@ public final class MotLabels implements LabelReader {
      * @param classes what the numbers from 1 stand for
      */
     public static void read(Map<String, Path> paths, List<String> classes, Consumer<Label> labels) {
-        List<LabelFile> files = paths.entrySet().stream()
-                .map(path -> LabelFile.of(path.getValue(), path.getKey()))
-                .toList();
+        List<LabelFile> files = new ArrayList<>();
+        paths.forEach((name, path) ->
+                files.add(LabelFile.onDisk(path, name, path.toFile().length())));
         Function<LabelFile, String> info = file -> {
             Path path = file.path()
                     .toAbsolutePath()
                     .resolveSibling("../seqinfo.ini")
                     .normalize();
-            return Files.isRegularFile(path) ? LabelFile.of(path, "").text() : "";
+            return Files.isRegularFile(path)
+                    ? LabelFile.onDisk(path, "", path.toFile().length()).text()
+                    : "";
         };
         new MotLabels(files, info, new MotColumns(files, any -> {}), MotClasses.ofList(classes, 1, ""))
                 .read((file, label) -> labels.accept(label));
@@ -91,17 +83,13 @@ public final class MotLabels implements LabelReader {
 
     @Override
     public List<String> variant() {
-        return Stream.of(
-                        layout.hasMasks() ? "MOTS" : layout.columns() + " columns",
-                        layout.isNormalised() ? "normalised" : "",
-                        classes.clause())
-                .filter(clause -> !clause.isEmpty())
-                .toList();
+        String columns = layout.hasMasks() ? "MOTS" : layout.columns() + " columns";
+        return List.of(columns, layout.isNormalised() ? "normalised" : "", numbering.clause());
     }
 
     @Override
     public List<String> classes() {
-        return classes.listed() ? classes.names() : List.of();
+        return numbering.listed() ? numbering.names() : List.of();
     }
 
     @Override
@@ -138,11 +126,9 @@ public final class MotLabels implements LabelReader {
             throw row.broken("the width or the height of the box is negative");
         }
         Shape.Kind kind = layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.BOX;
-        return new Label(
-                video.at(row.whole(0)),
-                row.whole(1) < 0 ? null : Long.valueOf(row.whole(1)),
-                classes.name(layout.classOf(row)),
-                Shape.of(kind, left, top, left + row.number(4), top + row.number(5)));
+        Shape box = Shape.of(kind, left, top, left + row.number(4), top + row.number(5));
+        Long identity = row.whole(1) < 0 ? null : Long.valueOf(row.whole(1));
+        return new Label(video.at(row.whole(0)), identity, numbering.name(layout.classOf(row)), box);
     }
 
     private Label mask(String name, NumberRow row) {
@@ -157,10 +143,8 @@ public final class MotLabels implements LabelReader {
         } catch (FlowCutException e) {
             throw row.broken(String.valueOf(e.getMessage()));
         }
-        return new Label(
-                new Label.Image(name, row.whole(0), width, height),
-                (long) row.whole(1),
-                classes.name(layout.classOf(row)),
-                new Shape(layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.MASK, List.of(), mask));
+        Label.Image image = new Label.Image(name, row.whole(0), width, height);
+        Shape shape = layout.isIgnored(row) ? Shape.of(mask).ignored() : Shape.of(mask);
+        return new Label(image, (long) row.whole(1), numbering.name(layout.classOf(row)), shape);
     }
 }

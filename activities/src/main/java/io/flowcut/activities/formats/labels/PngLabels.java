@@ -84,15 +84,16 @@ final class PngLabels implements LabelReader {
         byte[] png = file.bytes();
         // What is damaged is refused with the cause when it is read.
         int type = png.length <= DEPTH + 1 ? 3 : png[DEPTH + 1];
-        Content content = type == 3
-                ? Content.PALETTE
-                : type != 0 ? Content.COLOURS : png[DEPTH] > 8 ? Content.DEEP : Content.GREY;
+        Content content = switch (type) {
+            case 3 -> Content.PALETTE;
+            case 0 -> png[DEPTH] > 8 ? Content.DEEP : Content.GREY;
+            default -> Content.COLOURS;
+        };
         try {
-            return (content == Content.DEEP
-                            ? isFlat(PalettePng.decode(png, file.toString()))
-                            : isFlat(decode(file.toString(), png)))
-                    ? content
-                    : Content.FRAME;
+            String source = file.toString();
+            boolean flat =
+                    content == Content.DEEP ? isFlat(PalettePng.decode(png, source)) : isFlat(decode(source, png));
+            return flat ? content : Content.FRAME;
         } catch (FlowCutException e) {
             LOG.debug("a damaged image is judged by its header: {}", e.getMessage());
             return content == Content.COLOURS ? Content.FRAME : content;
@@ -110,12 +111,8 @@ final class PngLabels implements LabelReader {
         try (Tiff tiff = tiff(file)) {
             Raster page = tiff.read(tiff.first(), /* shown= */ false);
             int width = page.getWidth();
-            return page.getNumBands() == 1
-                    && isFlat(
-                            i -> Float.floatToIntBits(page.getSampleFloat(i % width, i / width, 0)),
-                            width * page.getHeight(),
-                            1,
-                            width);
+            IntUnaryOperator sample = i -> Float.floatToIntBits(page.getSampleFloat(i % width, i / width, 0));
+            return page.getNumBands() == 1 && isFlat(sample, width * page.getHeight(), 1, width);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             return true;
@@ -125,9 +122,7 @@ final class PngLabels implements LabelReader {
     private static Tiff tiff(LabelFile file) {
         // A file in a zip cannot skip.
         return new Tiff(
-                file.toString(),
-                file.size(),
-                file instanceof ZippedFile ? () -> Files.newInputStream(file.path()) : file::open);
+                file.toString(), file.size(), () -> file.zipped() ? Files.newInputStream(file.path()) : file.open());
     }
 
     private static boolean isFlat(LabelMap map) {
@@ -157,7 +152,7 @@ final class PngLabels implements LabelReader {
      */
     static Rle foreground(String source, byte[] png, int left, int top, @Nullable FrameSize frame) {
         RgbImage image = decode(source, png);
-        FrameSize size = frame == null ? new FrameSize(image.width(), image.height()) : frame;
+        FrameSize size = frame == null ? image.size() : frame;
         BinaryMask mask = BinaryMask.empty(size.width(), size.height());
         byte[] rgb = image.pixels();
         for (int i = 0; i < rgb.length / 3; i++) {
@@ -221,8 +216,8 @@ final class PngLabels implements LabelReader {
         Label.Image image = Label.Image.named(name, map.width(), map.height()).at(page);
         boolean identified = page >= 0 || !NO_IDENTITIES.matcher(file.name()).matches();
         unidentified |= !identified;
-        JsonNode objects =
-                meta.path("videos").path(file.location().parent().name()).path("objects");
+        String video = file.location().parent().name();
+        JsonNode objects = meta.path("videos").path(video).path("objects");
         sink.accept(file, Label.of(image));
         map.objects().forEach((index, mask) -> {
             String category = objects.path(index.toString()).path("category").textValue();

@@ -43,22 +43,17 @@ public record ReadOptions(Set<LabelFormat> formats, Set<Variant> variants, List<
      * @throws FlowCutException of type Config for a word that is not known, and for two that contradict each other
      */
     public static ReadOptions parse(String setting, String words, List<String> classes, String option) {
-        Set<String> given = ClassNames.split(words.toLowerCase(Locale.ROOT)).stream()
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        Set<String> given = new LinkedHashSet<>(ClassNames.split(words.toLowerCase(Locale.ROOT)));
         Set<LabelFormat> formats = take(given, LabelFormat.values());
         Set<Variant> variants = take(given, Variant.values());
         if (!given.isEmpty()) {
+            Stream<Enum<?>> known = Stream.concat(Stream.of(LabelFormat.values()), Stream.of(Variant.values()));
             throw Settings.invalid(
-                    setting,
-                    FlowCutException.oneLine(given.iterator().next()),
-                    Stream.concat(Stream.of(LabelFormat.values()), Stream.of(Variant.values()))
-                            .map(ReadOptions::word)
-                            .collect(Collectors.joining(", ")));
+                    setting, FlowCutException.oneLine(given.iterator().next()), words(known, ", "));
         }
         for (Set<Variant> pair : OPPOSITES) {
             if (variants.containsAll(pair)) {
-                throw Settings.invalid(
-                        setting, words, pair.stream().map(ReadOptions::word).collect(Collectors.joining(" or ")));
+                throw Settings.invalid(setting, words, words(pair.stream(), " or "));
             }
         }
         return new ReadOptions(formats, variants, classes, option);
@@ -68,7 +63,11 @@ public record ReadOptions(Set<LabelFormat> formats, Set<Variant> variants, List<
         return Stream.of(constants).filter(one -> words.remove(word(one))).collect(Collectors.toSet());
     }
 
-    static String word(Enum<?> constant) {
+    private static String words(Stream<? extends Enum<?>> constants, String between) {
+        return constants.map(ReadOptions::word).collect(Collectors.joining(between));
+    }
+
+    private static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

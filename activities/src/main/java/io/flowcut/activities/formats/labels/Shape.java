@@ -3,7 +3,10 @@ package io.flowcut.activities.formats.labels;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,12 @@ public record Shape(
         return rectangle ? of(Kind.BOX, box) : shape;
     }
 
+    /** Of those lists of numbers that are polygons; empty where none is. */
+    static Optional<Shape> ofUsable(Stream<double[]> lists) {
+        List<double[]> polygons = lists.filter(Shape::isPolygon).toList();
+        return polygons.isEmpty() ? Optional.empty() : Optional.of(ofPolygons(polygons));
+    }
+
     /** The corners of an upright ellipse, x and y in turn. */
     static double[] ellipse(double x, double y, double radiusX, double radiusY) {
         double[] corners = new double[2 * ELLIPSE];
@@ -84,9 +93,7 @@ public record Shape(
         }
         Rle sized = mask == null ? other.mask : mask;
         if (sized != null) {
-            int width = sized.width();
-            int height = sized.height();
-            return of(pixels(width, height).or(other.pixels(width, height)));
+            return of(pixels(sized.width(), sized.height()).or(other.pixels(sized.width(), sized.height())));
         }
         Shape both = new Shape(
                 kind, Stream.concat(points.stream(), other.points.stream()).toList(), null);
@@ -116,11 +123,8 @@ public record Shape(
 
     /** The same with its points multiplied. A mask covers the whole image at any size. */
     public Shape scaled(double x, double y) {
-        List<double[]> scaled = points.stream()
-                .map(some -> IntStream.range(0, some.length)
-                        .mapToDouble(i -> some[i] * (i % 2 == 0 ? x : y))
-                        .toArray())
-                .toList();
+        List<double[]> scaled = points.stream().map(double[]::clone).toList();
+        scaled.forEach(some -> Arrays.setAll(some, i -> some[i] * (i % 2 == 0 ? x : y)));
         return new Shape(kind, scaled, mask);
     }
 
@@ -137,9 +141,8 @@ public record Shape(
         int top = pixel(box[1], height);
         int columns = Math.min(width - left, Math.max(box[2] > 0 ? 1 : 0, pixel(box[2], width) - left));
         int rows = Math.min(height - top, Math.max(box[3] > 0 ? 1 : 0, pixel(box[3], height) - top));
-        return columns == 0 || rows == 0
-                ? Rle.empty(width, height)
-                : Rle.full(columns, rows).placed(left, top, width, height);
+        Box inside = new Box(left, top, columns, rows);
+        return inside.area() == 0 ? Rle.empty(width, height) : Rle.ofBox(inside, width, height);
     }
 
     /** Rounds halves up also where a normalised coordinate falls just short of one. */

@@ -3,7 +3,6 @@ package io.flowcut.activities.formats.labels;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -22,25 +21,24 @@ record VisLabels(LabelFile source, VisFile file) implements LabelReader {
 
     @Override
     public void read(LabelSink sink) {
-        Map<Long, List<VisFile.Entry>> annotations = file.byVideo();
         for (VisFile.Video video : file.videos().values()) {
             List<String> names = file.fileNames(video);
             IntFunction<Label.Image> images = frame -> names.isEmpty()
                     ? new Label.Image(video.name(), video.firstFrame() + frame, video.width(), video.height())
                     : Label.Image.named(names.get(frame), video.width(), video.height());
             IntStream.range(0, video.length()).forEach(frame -> sink.accept(source, Label.of(images.apply(frame))));
-            for (VisFile.Entry track : annotations.getOrDefault(video.id(), List.of())) {
-                String category = Objects.requireNonNull(file.categories().get(track.categoryId()))
-                        .name();
+            for (VisFile.Entry track : file.annotationsOf(video)) {
+                VisFile.Category category =
+                        Objects.requireNonNull(file.categories().get(track.categoryId()));
                 List<Optional<Rle>> masks = file.unreadMasks(track, video);
                 for (int frame = 0; frame < masks.size(); frame++) {
-                    Optional<Shape> shape = masks.get(frame).map(Shape::of);
-                    if (shape.isPresent()) {
-                        Shape place = track.crowd() ? shape.get().ignored() : shape.get();
-                        sink.accept(source, new Label(images.apply(frame), track.trackId(), category, place));
-                        if (track.crowd()) {
-                            sink.leaveOut("crowds");
-                        }
+                    Shape shape = masks.get(frame).map(Shape::of).orElse(null);
+                    if (shape != null && track.crowd()) {
+                        sink.leaveOut("crowds");
+                        shape = shape.ignored();
+                    }
+                    if (shape != null) {
+                        sink.accept(source, new Label(images.apply(frame), track.trackId(), category.name(), shape));
                     }
                 }
             }

@@ -1,7 +1,10 @@
 package io.flowcut.activities.formats.labels;
 
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -10,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,22 +54,17 @@ final class VocLabels implements LabelReader {
     }
 
     private static boolean countsFromZero(XmlNode root) {
-        return root.find("owner")
-                        .filter(owner -> owner.text("name").equals("Label Studio"))
-                        .isPresent()
-                || root.all("object").stream()
-                        .flatMap(object -> object.all("bndbox").stream())
+        String owner = root.find("owner").map(node -> node.text("name")).orElse("");
+        return owner.equals("Label Studio")
+                || root.all("object", "bndbox").stream()
                         .flatMap(box -> Stream.of(box.text("xmin"), box.text("ymin")))
                         .anyMatch(number -> number.equals("0") || number.contains("."));
     }
 
     @Override
     public List<String> variant() {
-        return Stream.of(
-                        annotations.isEmpty() ? "" : "pixels from " + origin,
-                        masks.isEmpty() ? "" : "masks of " + INSTANCES)
-                .filter(clause -> !clause.isEmpty())
-                .toList();
+        return List.of(
+                annotations.isEmpty() ? "" : "pixels from " + origin, masks.isEmpty() ? "" : "masks of " + INSTANCES);
     }
 
     @Override
@@ -77,36 +74,33 @@ final class VocLabels implements LabelReader {
 
     @Override
     public void read(LabelSink sink) {
-        Stream.concat(annotations.keySet().stream(), masks.keySet().stream())
-                .distinct()
-                .forEach(image -> read(annotations.get(image), masks.get(image), sink));
+        for (String image : Sets.union(annotations.keySet(), masks.keySet())) {
+            read(annotations.get(image), masks.get(image), sink);
+        }
     }
 
     private void read(@Nullable LabelFile annotation, @Nullable LabelFile instances, LabelSink sink) {
         LabelFile file = Objects.requireNonNull(annotation == null ? instances : annotation);
         Optional<XmlNode> root = Optional.ofNullable(annotation).map(XmlNode::read);
         List<VocMasks.Instance> found = instances == null ? List.of() : colours.read(instances);
-        Optional<XmlNode> size = root.flatMap(node -> node.find("size"));
+        Optional<Rle> first = found.stream().findFirst().map(VocMasks.Instance::mask);
+        int width = first.map(Rle::width)
+                .or(() -> root.map(node -> node.side("size", "width")))
+                .orElse(0);
+        int height = first.map(Rle::height)
+                .or(() -> root.map(node -> node.side("size", "height")))
+                .orElse(0);
         // Files are renamed together, and the name inside is often an earlier one.
-        Label.Image image = found.isEmpty()
-                ? Label.Image.named(
-                        file.name(),
-                        size.map(one -> one.side("width")).orElse(0),
-                        size.map(one -> one.side("height")).orElse(0))
-                : Label.Image.named(
-                        file.name(),
-                        found.get(0).mask().width(),
-                        found.get(0).mask().height());
+        Label.Image image = Label.Image.named(file.name(), width, height);
         sink.accept(file, Label.of(image));
-        List<Label> objects = root.stream()
-                .flatMap(node -> node.all("object").stream())
-                .map(object -> new Label(image, identity(object), object.text("name"), shape(object)))
-                .collect(Collectors.toCollection(ArrayList::new));
+        List<Label> objects = new ArrayList<>();
+        for (XmlNode object : root.map(node -> node.all("object")).orElse(List.of())) {
+            objects.add(new Label(image, identity(object), object.text("name"), shape(object)));
+        }
         for (VocMasks.Instance instance : found) {
-            ToDoubleFunction<Label> fit = object -> object.shape()
-                    .pixels(image.width(), image.height())
-                    .box()
-                    .iou(instance.mask().box());
+            Box box = instance.mask().box();
+            ToDoubleFunction<Label> fit =
+                    object -> object.shape().pixels(width, height).box().iou(box);
             Optional<Label> same = objects.stream()
                     .max(Comparator.comparingDouble(fit))
                     .filter(object -> fit.applyAsDouble(object) >= SAME_OBJECT);
@@ -121,33 +115,30 @@ final class VocLabels implements LabelReader {
     private static @Nullable Long identity(XmlNode object) {
         return object.find("attributes").stream()
                 .flatMap(attributes -> attributes.all("attribute").stream())
-                .filter(attribute -> attribute.text("name").equals("track_id")
-                        && attribute.text("value").matches("\\d{1,18}"))
-                .map(attribute -> Long.valueOf(attribute.text("value")))
+                .filter(one ->
+                        one.text("name").equals("track_id") && one.text("value").matches("\\d{1,18}"))
+                .map(one -> Long.valueOf(one.text("value")))
                 .findFirst()
                 .orElse(null);
     }
 
     private Shape shape(XmlNode object) {
-        List<double[]> polygons = object.all("polygon").stream()
-                .map(polygon -> polygon.children().stream()
-                        .filter(child -> child.name().matches("[xy]\\d+"))
-                        .mapToDouble(child -> child.number() - origin)
-                        .toArray())
-                .filter(Shape::isPolygon)
-                .toList();
-        if (!polygons.isEmpty()) {
-            return Shape.ofPolygons(polygons);
-        }
-        XmlNode box = object.get("bndbox");
-        double[] at =
-                CORNERS.stream().mapToDouble(corner -> box.get(corner).number()).toArray();
+        return Shape.ofUsable(object.all("polygon").stream().map(this::corners))
+                .orElseGet(() -> box(object.get("bndbox")));
+    }
+
+    private double[] corners(XmlNode polygon) {
+        return polygon.children().stream()
+                .filter(child -> child.name().matches("[xy]\\d+"))
+                .mapToDouble(child -> child.number() - origin)
+                .toArray();
+    }
+
+    private Shape box(XmlNode box) {
+        double[] corners =
+                CORNERS.stream().map(box::get).mapToDouble(XmlNode::number).toArray();
+        double[] at = Shape.of(Shape.Kind.POINTS, corners).bounds();
         // The last pixel belongs to the box, so only its first corner moves.
-        return Shape.of(
-                Shape.Kind.BOX,
-                Math.min(at[0], at[2]) - origin,
-                Math.min(at[1], at[3]) - origin,
-                Math.max(at[0], at[2]),
-                Math.max(at[1], at[3]));
+        return Shape.of(Shape.Kind.BOX, at[0] - origin, at[1] - origin, at[2], at[3]);
     }
 }

@@ -8,7 +8,6 @@ import io.flowcut.activities.output.PalettePng;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +25,8 @@ final class VocMasks {
 
     private final LabelFolder folder;
 
-    /** In the order of labelmap.txt; empty without one. */
-    private final Map<Integer, String> names = new LinkedHashMap<>();
+    /** The classes of labelmap.txt by their colours, and in its order; empty without one. */
+    private final Map<Integer, String> names = new HashMap<>();
 
     private final List<String> byIndex = new ArrayList<>();
 
@@ -38,18 +37,16 @@ final class VocMasks {
         Optional<LabelFile> list = folder.matching(".*/labelmap\\.txt").stream()
                 .findFirst()
                 .or(() -> folder.find(folder.root().parent().resolve("labelmap.txt")));
-        list.stream()
-                .flatMap(file -> file.text().lines())
-                .map(ENTRY::matcher)
-                .filter(Matcher::matches)
-                .forEach(entry -> {
-                    int colour = entry.group(2) == null
-                            ? colour(PALETTE, byIndex.size() % 256)
-                            : IntStream.of(2, 3, 4)
-                                    .reduce(0, (rgb, group) -> rgb << 8 | Integer.parseInt(entry.group(group)));
-                    names.put(colour, entry.group(1).strip());
-                    byIndex.add(entry.group(1).strip());
-                });
+        for (String line : list.map(LabelFile::text).orElse("").lines().toList()) {
+            Matcher entry = ENTRY.matcher(line);
+            if (entry.matches()) {
+                int colour = entry.group(2) == null
+                        ? colour(PALETTE, byIndex.size() % 256)
+                        : IntStream.of(2, 3, 4).reduce(0, (rgb, i) -> rgb << 8 | Integer.parseInt(entry.group(i)));
+                names.put(colour, entry.group(1).strip());
+                byIndex.add(entry.group(1).strip());
+            }
+        }
     }
 
     List<String> classes() {
@@ -73,13 +70,13 @@ final class VocMasks {
                 Location.of(file.location().toString().replace("/" + VocLabels.INSTANCES + "/", "/SegmentationClass/"));
         Optional<RgbImage> classes = folder.find(place)
                 .map(VocMasks::decode)
-                .filter(other -> other.width() == image.width() && other.height() == image.height());
-        return new LabelMap(image.width(), image.height(), labels)
-                .objects().values().stream()
-                        .map(mask -> new Instance(
-                                mask,
-                                classes.map(colours -> category(mask, colours)).orElse(null)))
-                        .toList();
+                .filter(other -> other.size().equals(image.size()));
+        List<Instance> instances = new ArrayList<>();
+        for (Rle mask :
+                new LabelMap(image.width(), image.height(), labels).objects().values()) {
+            instances.add(new Instance(mask, classes.isPresent() ? category(mask, classes.get()) : null));
+        }
+        return instances;
     }
 
     private static RgbImage decode(LabelFile file) {
@@ -100,12 +97,8 @@ final class VocMasks {
                 .filter(i -> colour(PALETTE, i) == colour)
                 .findFirst()
                 .orElse(colour & 0xff);
-        String name = names.get(colour);
-        if (name == null && index < byIndex.size()) {
-            name = byIndex.get(index);
-        } else if (name == null) {
-            name = index == 0 ? "" : "class-" + index;
-        }
+        String unlisted = index == 0 ? "" : "class-" + index;
+        String name = names.getOrDefault(colour, index < byIndex.size() ? byIndex.get(index) : unlisted);
         return NO_CLASS.matcher(name).matches() ? null : name;
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -63,8 +64,13 @@ record XmlNode(LabelFile file, int line, String name, StringBuilder content, Lis
         }
     }
 
-    List<XmlNode> all(String child) {
-        return children.stream().filter(node -> node.name.equals(child)).toList();
+    /** The elements at the end of a path of names. */
+    List<XmlNode> all(String... path) {
+        Stream<XmlNode> nodes = Stream.of(this);
+        for (String child : path) {
+            nodes = nodes.flatMap(node -> node.children.stream()).filter(node -> node.name.equals(child));
+        }
+        return nodes.toList();
     }
 
     Optional<XmlNode> find(String child) {
@@ -92,11 +98,13 @@ record XmlNode(LabelFile file, int line, String name, StringBuilder content, Lis
         return Double.parseDouble(number);
     }
 
-    /** A side of an image; 0 where it is not given. */
-    int side(String child) {
-        return text(child).isEmpty()
-                ? 0
-                : (int) Math.max(0, Math.min(Label.Image.LARGEST, get(child).number()));
+    /** A side of an image, in the element that has its size; 0 where it is not given. */
+    int side(String size, String side) {
+        Optional<XmlNode> given = find(size)
+                .flatMap(node -> node.find(side))
+                .filter(node -> !node.text().isEmpty());
+        return (int) Math.max(
+                0, Math.min(Label.Image.LARGEST, given.map(XmlNode::number).orElse(0.0)));
     }
 
     FlowCutException broken(String cause) {

@@ -4,10 +4,10 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** YOLO: a text file for each image, with a row for each object. It has the class, and a shape in normalised coordinates; see {@link YoloColumns}. */
@@ -21,7 +21,7 @@ final class YoloLabels implements LabelReader {
     private final List<String> classes;
 
     /** By their numbers; empty where nothing names them. */
-    private final Map<Integer, String> names = new HashMap<>();
+    private final Map<Integer, String> names;
 
     private final String source;
 
@@ -32,11 +32,9 @@ final class YoloLabels implements LabelReader {
         classes = list.map(LabelClasses::names).orElse(options.classes());
         source = list.map(LabelClasses::fileName).orElse("the list");
         // A list may skip numbers. One that counts from 1 while the labels do not is taken in its order.
-        list.map(LabelClasses::numbered)
+        names = list.map(LabelClasses::numbered)
                 .filter(numbered -> numbered.keySet().containsAll(layout.classNumbers()))
-                .ifPresentOrElse(
-                        names::putAll,
-                        () -> IntStream.range(0, classes.size()).forEach(i -> names.put(i, classes.get(i))));
+                .orElse(IntStream.range(0, classes.size()).boxed().collect(Collectors.toMap(i -> i, classes::get)));
     }
 
     @Override
@@ -48,9 +46,7 @@ final class YoloLabels implements LabelReader {
             clauses.add("oriented boxes, taken as masks; with " + options.choosing(Variant.BOXES)
                     + ", SAM finds the objects in them");
         }
-        if (layout.hasConfidences()) {
-            clauses.add("with confidences");
-        }
+        clauses.add(layout.hasConfidences() ? "with confidences" : "");
         clauses.add(classes.isEmpty() ? "no class list, which --classes gives" : "classes of " + source);
         return clauses;
     }
@@ -79,11 +75,9 @@ final class YoloLabels implements LabelReader {
         if (Arrays.stream(at).anyMatch(value -> Math.abs(value) >= LARGEST)) {
             throw row.broken("the coordinates are not normalised; YOLO's lie between 0 and 1");
         }
-        return new Label(
-                image,
-                layout.hasIdentity(row) ? Long.valueOf(row.whole(row.size() - 1)) : null,
-                names.getOrDefault(category, "class-" + category),
-                at.length == 4 ? box(at[0], at[1], at[2], at[3]) : Shape.ofPolygons(List.of(at)));
+        Long identity = layout.hasIdentity(row) ? Long.valueOf(row.whole(row.size() - 1)) : null;
+        Shape shape = at.length == 4 ? box(at[0], at[1], at[2], at[3]) : Shape.ofPolygons(List.of(at));
+        return new Label(image, identity, names.getOrDefault(category, "class-" + category), shape);
     }
 
     private static Shape box(double x, double y, double width, double height) {
