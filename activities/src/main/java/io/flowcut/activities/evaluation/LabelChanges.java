@@ -7,7 +7,9 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.api.Comparison;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -35,16 +37,32 @@ public record LabelChanges(List<Matched> before, List<Matched> after) {
 
     /** Compares the masks of some frames, one frame at a time. */
     public static LabelChanges of(List<Track> before, List<Track> after, IntStream frames, StepProgress progress) {
-        Tally first = new Tally(before);
-        Tally second = new Tally(after);
+        MasksByFrame<Track> earlier = new MasksByFrame<>(before, Track::masks);
+        MasksByFrame<Track> later = new MasksByFrame<>(after, Track::masks);
+        Map<Integer, Matched> first = new TreeMap<>();
+        Map<Integer, Matched> second = new TreeMap<>();
         frames.forEach(frame -> {
-            List<Seen<Track>> ones = first.byFrame.at(frame);
-            List<Seen<Track>> others = second.byFrame.at(frame);
-            first.add(ones, others);
-            second.add(others, ones);
+            List<Seen<Track>> ones = earlier.at(frame);
+            List<Seen<Track>> others = later.at(frame);
+            count(ones, others, first);
+            count(others, ones, second);
             progress.finished(frame);
         });
-        return new LabelChanges(first.result(), second.result());
+        return new LabelChanges(List.copyOf(first.values()), List.copyOf(second.values()));
+    }
+
+    /** @param counts by the indices of the tracks */
+    private static void count(List<Seen<Track>> own, List<Seen<Track>> others, Map<Integer, Matched> counts) {
+        Optional<Rle> covered = others.stream().map(Seen::pixels).reduce(Rle::or);
+        for (Seen<Track> seen : own) {
+            if (seen.pixels().area() > 0) {
+                Track track = seen.track();
+                Matched old = counts.computeIfAbsent(
+                        seen.index(), i -> new Matched(track.id(), track.span().first(), 0, 0));
+                int unmatched = covered.filter(seen.pixels()::liesMostlyIn).isPresent() ? 0 : 1;
+                counts.put(seen.index(), new Matched(old.track, old.first, old.masks + 1, old.unmatched + unmatched));
+            }
+        }
     }
 
     /** The numbers of the tracks that only the second labelling has. */
@@ -66,39 +84,5 @@ public record LabelChanges(List<Matched> before, List<Matched> after) {
                 after.stream().mapToLong(Matched::unmatched).sum(),
                 droppedMasks,
                 before.stream().mapToLong(Matched::masks).sum() - droppedMasks);
-    }
-
-    private static final class Tally {
-        private final List<Track> tracks;
-        private final MasksByFrame<Track> byFrame;
-        private final int[] masks;
-        private final int[] unmatched;
-
-        Tally(List<Track> tracks) {
-            this.tracks = tracks;
-            byFrame = new MasksByFrame<>(tracks, Track::masks);
-            masks = new int[tracks.size()];
-            unmatched = new int[tracks.size()];
-        }
-
-        void add(List<Seen<Track>> own, List<Seen<Track>> others) {
-            Optional<Rle> covered = others.stream().map(Seen::pixels).reduce(Rle::or);
-            for (Seen<Track> seen : own) {
-                Rle mask = seen.pixels();
-                if (mask.area() > 0) {
-                    masks[seen.index()]++;
-                    unmatched[seen.index()] +=
-                            covered.filter(mask::liesMostlyIn).isPresent() ? 0 : 1;
-                }
-            }
-        }
-
-        List<Matched> result() {
-            return IntStream.range(0, tracks.size())
-                    .filter(i -> masks[i] > 0)
-                    .mapToObj(i ->
-                            new Matched(tracks.get(i).id(), tracks.get(i).span().first(), masks[i], unmatched[i]))
-                    .toList();
-        }
     }
 }

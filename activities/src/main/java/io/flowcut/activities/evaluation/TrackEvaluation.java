@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The tracks of one video held against its true masks, frame by frame. Two empty masks have an IoU of 1. Void pixels of the
@@ -85,10 +86,7 @@ public final class TrackEvaluation {
             List<TrackScore> tracks) {
         /** Mean J over the objects; 1 when the truth holds none. */
         public double meanJ() {
-            double sum = 0;
-            for (ObjectScore object : objects) {
-                sum += object.meanJ();
-            }
+            double sum = objects.stream().mapToDouble(ObjectScore::meanJ).reduce(0, Double::sum);
             return objects.isEmpty() ? 1 : sum / objects.size();
         }
     }
@@ -123,11 +121,7 @@ public final class TrackEvaluation {
         return of(truth, Optional.empty(), found);
     }
 
-    /**
-     * Like {@link #of(Path, Path)}.
-     *
-     * @param ignored folder of masks of the places that do not count, for some of the frames
-     */
+    /** @param ignored folder of masks of the places that do not count, for some of the frames */
     public static Result of(Path truth, Optional<Path> ignored, Path found) {
         MaskFolder trueMasks = new MaskFolder(truth);
         MaskFolder foundMasks = new MaskFolder(found);
@@ -139,19 +133,19 @@ public final class TrackEvaluation {
         }
         TrackEvaluation evaluation = new TrackEvaluation();
         FrameSize size = foundMasks.size();
-        trueMasks.names().forEach(frame -> {
+        for (String frame : trueMasks.names()) {
             String tracks = foundNames.get(CellTracking.numbered(frame));
             if (tracks == null) {
                 throw badInput(
                         found.resolve(frame + ".png"), "missing; every frame of the ground truth needs an image");
             }
             LabelMap labels = foundMasks.read(tracks, size);
-            LabelMap judged = ignoredMasks
-                    .filter(masks -> masks.has(frame))
-                    .map(masks -> without(masks.read(frame), trueMasks.read(frame), trueMasks.file(frame)))
-                    .orElseGet(() -> trueMasks.read(frame));
+            LabelMap judged = trueMasks.read(frame);
+            if (ignoredMasks.isPresent() && ignoredMasks.get().has(frame)) {
+                judged = without(ignoredMasks.get().read(frame), judged, trueMasks.file(frame));
+            }
             evaluation.add(judged.resized(size.width(), size.height()), labels);
-        });
+        }
         return evaluation.result();
     }
 
@@ -159,11 +153,8 @@ public final class TrackEvaluation {
         if (places.width() != truth.width() || places.height() != truth.height()) {
             throw badInput(file, "the places to ignore are given at another size");
         }
-        return LabelMap.of(
-                truth.width(),
-                truth.height(),
-                truth.isDeep(),
-                i -> places.label(i) == 0 ? truth.label(i) : truth.voidLabel());
+        IntUnaryOperator judged = i -> places.label(i) == 0 ? truth.label(i) : truth.voidLabel();
+        return LabelMap.of(truth.width(), truth.height(), truth.isDeep(), judged);
     }
 
     /** Takes a frame: the labels of its true objects and, at the same size, those of the tracks. */
@@ -183,12 +174,9 @@ public final class TrackEvaluation {
             Tally track = tracks.computeIfAbsent(one.getKey(), none -> new Tally());
             long onObjects = 0;
             for (Map.Entry<Integer, Rle> object : trueMasks.entrySet()) {
-                long both = mask.box().meets(object.getValue().box()) ? Rle.intersection(mask, object.getValue()) : 0;
-                track.meet(
-                        Objects.requireNonNull(objects.get(object.getKey())),
-                        both,
-                        object.getValue().area(),
-                        mask.area());
+                Rle trueMask = object.getValue();
+                long both = mask.box().meets(trueMask.box()) ? Rle.intersection(mask, trueMask) : 0;
+                track.meet(Objects.requireNonNull(objects.get(object.getKey())), both, trueMask.area(), mask.area());
                 onObjects += both;
             }
             track.see(frames, mask.area());
@@ -224,6 +212,11 @@ public final class TrackEvaluation {
         for (int track : tracks.keySet()) {
             best = best == 0 || meanIou(anyObject, track) > meanIou(anyObject, best) ? track : best;
         }
+        List<TrackScore> trackScores = new ArrayList<>();
+        tracks.forEach((label, track) -> {
+            double iou = objects.values().stream().mapToDouble(track::pixelIou).reduce(0, Math::max);
+            trackScores.add(new TrackScore(label, iou, 5 * track.shared.getOrDefault(anyObject, 0L) < track.area));
+        });
         return new Result(
                 frames,
                 best == 0 ? OptionalInt.empty() : OptionalInt.of(best),
@@ -232,23 +225,14 @@ public final class TrackEvaluation {
                 meanIou(anyObject, anyTrack),
                 anyTrack.pixelIou(anyObject),
                 objectScores(),
-                tracks.entrySet().stream()
-                        .map(track -> trackScore(track.getKey(), track.getValue()))
-                        .toList());
-    }
-
-    private TrackScore trackScore(int label, Tally track) {
-        double best =
-                objects.values().stream().mapToDouble(track::pixelIou).max().orElse(0);
-        return new TrackScore(label, best, 5 * track.shared.getOrDefault(anyObject, 0L) < track.area);
+                trackScores);
     }
 
     private List<ObjectScore> objectScores() {
         List<Integer> ids = List.copyOf(tracks.keySet());
         int[] assignment = HungarianAssignment.solve(objects.values().stream()
-                .map(object -> tracks.values().stream()
-                        .mapToDouble(track -> -meanIou(object, track))
-                        .toArray())
+                .map(object ->
+                        ids.stream().mapToDouble(id -> -meanIou(object, id)).toArray())
                 .toArray(double[][]::new));
         List<ObjectScore> scores = new ArrayList<>();
         objects.forEach((label, object) -> {

@@ -65,15 +65,12 @@ public final class ContactSheet {
     public byte[] png() {
         int columns = Math.max(1, Math.min(mostColumns, cells.size()));
         int rows = Math.max(1, (cells.size() + columns - 1) / columns);
-        BufferedImage sheet = new BufferedImage(
-                columns * (cellWidth + GAP) + GAP,
-                rows * (cellHeight + CAPTION + GAP) + GAP,
-                BufferedImage.TYPE_INT_RGB);
+        int across = cellWidth + GAP;
+        int down = cellHeight + CAPTION + GAP;
+        BufferedImage sheet = new BufferedImage(columns * across + GAP, rows * down + GAP, BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = begin(sheet);
         for (int i = 0; i < cells.size(); i++) {
-            int left = GAP + i % columns * (cellWidth + GAP);
-            int top = GAP + i / columns * (cellHeight + CAPTION + GAP);
-            graphics.drawImage(cells.get(i), left, top, null);
+            graphics.drawImage(cells.get(i), GAP + i % columns * across, GAP + i / columns * down, null);
         }
         graphics.dispose();
         return ImageEncoder.png(sheet);

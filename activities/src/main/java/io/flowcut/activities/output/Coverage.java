@@ -24,11 +24,9 @@ public record Coverage(LabelledFrames frames, @Nullable Rle ignored) {
 
     public static Coverage of(VideoInfo video, ArtifactStore store) {
         FootageConfig settings = video.source().settings();
+        boolean whole = (settings.region() + settings.ignore()).isEmpty();
         return new Coverage(
-                video.labelled(),
-                (settings.region() + settings.ignore()).isEmpty()
-                        ? null
-                        : View.of(video, store).leftOut().orElse(null));
+                video.labelled(), whole ? null : View.of(video, store).leftOut().orElse(null));
     }
 
     /** Whether a track comes into it: one of its masks lies within the range, and mostly on pixels that were looked at. */

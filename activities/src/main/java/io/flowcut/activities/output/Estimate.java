@@ -68,14 +68,10 @@ public record Estimate(
         }
 
         private String text(String of) {
-            return String.format(
-                    Locale.ROOT,
-                    "%.0f%% (95%% interval %.0f%% to %.0f%%, from %d %s)",
-                    100 * value,
-                    Math.floor(100 * low),
-                    Math.ceil(100 * high - 1e-9),
-                    judged,
-                    judged == 1 ? of : of + "s");
+            String interval =
+                    String.format(Locale.ROOT, "%.0f%% to %.0f%%", Math.floor(100 * low), Math.ceil(100 * high - 1e-9));
+            String sample = judged + " " + (judged == 1 ? of : of + "s");
+            return String.format(Locale.ROOT, "%.0f%% (95%% interval %s, from %s)", 100 * value, interval, sample);
         }
     }
 

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.video.input.MovedVideos;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
@@ -80,8 +81,6 @@ public record LabelRun(
             @JsonProperty(required = true) double minIou) {}
 
     /**
-     * A labelled video.
-     *
      * @param uri where it lies now
      * @param digest SHA-256 of its content
      * @param frames its length
@@ -114,9 +113,8 @@ public record LabelRun(
             }
             Box region = footage.region();
             boolean cropped = ignored == null && !footage.bars() && region.area() < (long) width * height;
-            return new Coverage(
-                    footage.labelled(),
-                    cropped ? Rle.ofBox(region, width, height).inverted() : ignored);
+            Rle unseen = cropped ? Rle.ofBox(region, width, height).inverted() : ignored;
+            return new Coverage(footage.labelled(), unseen);
         }
 
         /** The mean number of frames that share their masks in slow motion; else 1. */
@@ -173,16 +171,15 @@ public record LabelRun(
     public static LabelRun read(LabelFiles files, String folder) {
         try (InputStream in = files.open(folder, OutputNames.SUMMARY)) {
             LabelRun run = MAPPER.readValue(in, LabelRun.class);
+            MovedVideos moved = new MovedVideos(files.files(), Location.of(folder));
             List<SourceVideo> videos = run.videos.stream()
-                    .map(video -> video.at(files.video(folder, video.uri())))
+                    .map(video -> video.at(moved.find(video.uri())))
                     .toList();
             return new LabelRun(run.labelledBy, run.digests, run.config, videos, run.estimate);
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
-            throw FlowCutException.badInput(
-                    folder,
-                    "run.json is not that of flowcut label: "
-                            + String.valueOf(cause).lines().findFirst().orElse(""));
+            String first = String.valueOf(cause).lines().findFirst().orElse("");
+            throw FlowCutException.badInput(folder, "run.json is not that of flowcut label: " + first);
         }
     }
 }

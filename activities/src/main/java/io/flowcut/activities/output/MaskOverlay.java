@@ -35,11 +35,7 @@ public final class MaskOverlay {
         return paint(labels);
     }
 
-    /**
-     * Colours the image, with a white line along other objects than those in colour; returns it.
-     *
-     * @param outlined label of each pixel
-     */
+    /** The same, with the line along other objects than those in colour: these have a label for each pixel. */
     public BufferedImage paint(byte[] outlined) {
         byte[] palette = PalettePng.palette();
         int width = image.getWidth();

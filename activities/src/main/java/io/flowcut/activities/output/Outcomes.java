@@ -40,10 +40,10 @@ public final class Outcomes {
         List<VideoOutcome> changed = new ArrayList<>();
         for (Iterator<VideoOutcome> all = from(0, recorded).iterator(); all.hasNext(); ) {
             VideoOutcome outcome = all.next();
-            outcome.result()
-                    .flatMap(change)
-                    .ifPresent(video ->
-                            changed.add(new VideoOutcome(outcome.position(), Optional.of(video), Optional.empty())));
+            Optional<VideoResult> video = outcome.result().flatMap(change);
+            if (video.isPresent()) {
+                changed.add(new VideoOutcome(outcome.position(), video, Optional.empty()));
+            }
             if (changed.size() == StoredPages.SIZE || (!all.hasNext() && !changed.isEmpty())) {
                 present = append(new OutcomesRequest(Optional.of(present), changed));
                 changed.clear();

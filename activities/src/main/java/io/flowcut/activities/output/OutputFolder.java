@@ -8,12 +8,14 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -69,6 +71,10 @@ public final class OutputFolder {
         }
     }
 
+    public void write(String path, String text) {
+        write(path, text.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Writes a file, which appears when it is whole. */
     public void write(String path, Content content) {
         files.write(resolve(path), content);
@@ -112,9 +118,9 @@ public final class OutputFolder {
     public void deleteSummaryOfOtherLabels(String digest) {
         // Unfinished corrections of the earlier labels would bring those back. The new ones have all corrections.
         files.delete(root.resolve(OutputNames.IMPORT));
-        if (LabelRun.find(files, root)
-                .filter(run -> !run.digests().dataset().equals(digest))
-                .isPresent()) {
+        Optional<String> described =
+                LabelRun.find(files, root).map(run -> run.digests().dataset());
+        if (!described.orElse(digest).equals(digest)) {
             delete(OutputNames.SUMMARY);
         }
     }

@@ -2,6 +2,8 @@ package io.flowcut.activities.output;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.workflows.error.ErrorType;
@@ -11,15 +13,14 @@ import java.awt.image.IndexColorModel;
 import java.awt.image.Raster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
@@ -49,6 +50,9 @@ public final class PalettePng {
     private static final long MAX_PIXELS = 1L << 27;
     /** Deflate packs at most 1032 bytes into one (RFC 1951: a bit each for length and distance of 258 bytes). */
     private static final long MAX_PACKING = 1032;
+
+    /** So many images of a video say whether its masks have soft edges. */
+    private static final int SAMPLED = 8;
 
     private PalettePng() {}
 
@@ -92,32 +96,27 @@ public final class PalettePng {
         ByteBuffer header = ByteBuffer.allocate(13).putInt(width).putInt(map.height());
         header.put((byte) (high == null ? Byte.SIZE : Short.SIZE)).put(high == null ? PALETTE : GREY);
         ByteArrayOutputStream png = new ByteArrayOutputStream(1 << 14);
-        try (DataOutputStream out = new DataOutputStream(png)) {
-            out.writeLong(SIGNATURE);
-            write(out, IHDR, header.array());
-            if (high == null) {
-                write(out, PLTE, palette());
-            }
-            byte[] packed = reused(earlier, out.size(), rows)
-                    .orElseGet(() -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, zip -> zip.write(rows)));
-            write(out, IDAT, packed);
-            write(out, IEND, new byte[0]);
-        } catch (IOException e) {
-            throw new IllegalStateException("memory cannot be written", e);
+        png.writeBytes(Longs.toByteArray(SIGNATURE));
+        write(png, IHDR, header.array());
+        if (high == null) {
+            write(png, PLTE, palette());
         }
+        byte[] packed = reused(earlier, png.size(), rows)
+                .orElseGet(() -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, zip -> zip.write(rows)));
+        write(png, IDAT, packed);
+        write(png, IEND, new byte[0]);
         return png.toByteArray();
     }
 
-    private static void write(DataOutputStream out, int type, byte[] content) throws IOException {
-        byte[] chunk = ByteBuffer.allocate(4 + content.length)
-                .putInt(type)
-                .put(content)
-                .array();
-        CRC32 sum = new CRC32();
-        sum.update(chunk);
-        out.writeInt(content.length);
-        out.write(chunk);
-        out.writeInt((int) sum.getValue());
+    private static void write(ByteArrayOutputStream png, int type, byte[] content) {
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK + content.length);
+        chunk.putInt(content.length).putInt(type).put(content);
+        png.writeBytes(chunk.putInt(checksum(chunk.array(), 0, content.length)).array());
+    }
+
+    /** Of the type and the content of the chunk that begins at some place. */
+    private static int checksum(byte[] png, int at, int length) {
+        return Hashing.crc32().hashBytes(png, at + 4, length + 4).asInt();
     }
 
     /** @param at where a file of this class has its one chunk of rows */
@@ -143,11 +142,7 @@ public final class PalettePng {
         }
     }
 
-    /**
-     * Reads a file as {@link #decode} does.
-     *
-     * @throws FlowCutException of type BadInput when it is missing, cannot be read, or is no such image
-     */
+    /** Reads a file as {@link #decode} does. One that is missing or cannot be read is a BadInput too. */
     public static LabelMap read(Path file) {
         return decode(bytes(file), file.toString());
     }
@@ -182,14 +177,16 @@ public final class PalettePng {
         return grey && labels.highest(LabelMap.VOID - 1) == 0 ? labels.asOneObject() : labels;
     }
 
-    /** Whether an image shows grey levels, so that it may be a mask with soft edges. */
-    public static boolean isGrey(Path file) {
-        return samples(bytes(file), file.toString()).levels().isPresent();
-    }
-
-    /** Whether an image is a mask with soft edges. */
-    public static boolean isSoft(Path file) {
-        return samples(bytes(file), file.toString()).isSoft();
+    /** Whether the images of a video are masks with soft edges, as a sample of them shows. The first must be grey for that. */
+    public static boolean areSoft(List<Path> files) {
+        int step = (files.size() + SAMPLED - 1) / SAMPLED;
+        for (int i = 0; i < files.size(); i += step) {
+            Samples samples = samples(bytes(files.get(i)), files.get(i).toString());
+            if (samples.isSoft() || (i == 0 && samples.levels().isEmpty())) {
+                return samples.isSoft();
+            }
+        }
+        return false;
     }
 
     /** Like {@link #read}, for an image among masks with soft edges: what is left of an object may be an edge alone. */
@@ -198,11 +195,7 @@ public final class PalettePng {
         return samples.levels().map(FeatheredMask::harden).orElse(samples.labels());
     }
 
-    /**
-     * What an image holds.
-     *
-     * @param levels what it shows, where that is grey; tools that make files smaller give greys a palette, in any order
-     */
+    /** @param levels what the image shows, where that is grey; tools that make files smaller give greys a palette, in any order */
     private record Samples(LabelMap labels, Optional<LabelMap> levels) {
         boolean isSoft() {
             return levels.filter(FeatheredMask::isSoft).isPresent();
@@ -217,12 +210,10 @@ public final class PalettePng {
             int[] values = raster.getSamples(0, 0, raster.getWidth(), raster.getHeight(), 0, (int[]) null);
             LabelMap labels =
                     LabelMap.of(raster.getWidth(), raster.getHeight(), png[COLOUR - 1] > Byte.SIZE, i -> values[i]);
-            return new Samples(
-                    labels,
-                    image.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE
-                            ? levels(labels, colours)
-                            : Optional.of(labels).filter(grey -> !grey.isDeep()));
-
+            if (image.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE) {
+                return new Samples(labels, levels(labels, colours));
+            }
+            return new Samples(labels, labels.isDeep() ? Optional.empty() : Optional.of(labels));
         } catch (IOException | RuntimeException e) {
             // The reader of the JDK answers some damaged images with unchecked exceptions.
             throw new FlowCutException(ErrorType.BAD_INPUT, source + ": not a readable PNG: " + e.getMessage(), e);
@@ -250,7 +241,6 @@ public final class PalettePng {
         if (png.limit() < HEADER || png.getLong(0) != SIGNATURE || png.getInt(12) != IHDR) {
             throw badInput(source, "not a readable PNG: it begins otherwise");
         }
-        CRC32 sum = new CRC32();
         long packed = 0;
         int type = 0;
         for (int at = 8; type != IEND; ) {
@@ -259,9 +249,7 @@ public final class PalettePng {
                 throw badInput(source, "not a readable PNG: it is cut short");
             }
             type = png.getInt(at + 4);
-            sum.reset();
-            sum.update(bytes, at + 4, length + 4);
-            if ((int) sum.getValue() != png.getInt(at + 8 + length)) {
+            if (checksum(bytes, at, length) != png.getInt(at + 8 + length)) {
                 throw badInput(source, "not a readable PNG: it is damaged (checksum)");
             }
             packed += type == IDAT ? length : 0;

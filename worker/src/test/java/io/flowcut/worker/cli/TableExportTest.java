@@ -219,6 +219,19 @@ class TableExportTest extends CommandTest {
     }
 
     @Test
+    void theNameOfAVideoAloneDecidesOnTheByteOrderMark() throws IOException {
+        for (String video : List.of("Zurich", "Zürich")) {
+            labels(video, along(1, 20));
+
+            assertThat(export()).as(err.toString()).isZero();
+
+            assertThat(folder.resolve("tables/positions.csv"))
+                    .content(StandardCharsets.UTF_8)
+                    .startsWith(video.equals("Zurich") ? "video," : "\uFEFFvideo,");
+        }
+    }
+
+    @Test
     void aWrongOptionIsRefusedAndLeavesEarlierTables() throws IOException {
         labels("cage", along(1, 20, 30));
         succeed("export", path("labels"), "--format", "table", "--out", path("tables/cage.csv"));

@@ -1,7 +1,9 @@
 package io.flowcut.activities.evaluation.davis;
 
 import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bytedeco.javacpp.BytePointer;
@@ -9,7 +11,6 @@ import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.opencv.opencv_core.Rect;
 
 /**
  * The pixels on the boundary of a mask, and those within a distance of it, for the contour accuracy F of DAVIS: F.
@@ -62,28 +63,19 @@ record Boundary(int[] pixels, byte[] near) {
     }
 
     private static Boundary of(int[] pixels, int width, int height) {
-        byte[] near = new byte[pixels.length == 0 ? 0 : width * height];
-        if (pixels.length > 0) {
-            int left = width;
-            int right = 0;
-            for (int pixel : pixels) {
-                left = Math.min(left, pixel % width);
-                right = Math.max(right, pixel % width);
-            }
-            int tolerance = (int) Math.ceil(TOLERANCE * Math.hypot(width, height));
-            int x = Math.max(0, left - tolerance);
-            int y = Math.max(0, pixels[0] / width - tolerance);
-            int columns = Math.min(width, right + tolerance + 1) - x;
-            int rows = Math.min(height, pixels[pixels.length - 1] / width + tolerance + 1) - y;
-            findNear(pixels, width, new Rect(x, y, columns, rows), tolerance, near);
+        if (pixels.length == 0) {
+            return new Boundary(pixels, new byte[0]);
         }
-        return new Boundary(pixels, near);
-    }
-
-    /** Marks what is near the pixels, of which nothing lies outside the box. */
-    private static void findNear(int[] pixels, int width, Rect box, int tolerance, byte[] near) {
+        IntSummaryStatistics across =
+                Arrays.stream(pixels).map(pixel -> pixel % width).summaryStatistics();
+        int tolerance = (int) Math.ceil(TOLERANCE * Math.hypot(width, height));
+        // Nothing outside this box is near.
+        Box box = Box.between(
+                        across.getMin(), pixels[0] / width, across.getMax() + 1, pixels[pixels.length - 1] / width + 1)
+                .grown(tolerance, tolerance)
+                .within(new Box(0, 0, width, height));
         int columns = box.width();
-        int corner = box.y() * width + box.x();
+        int corner = box.top() * width + box.left();
         byte[] elsewhere = new byte[columns * box.height()];
         Arrays.fill(elsewhere, (byte) 1);
         for (int pixel : pixels) {
@@ -96,19 +88,19 @@ record Boundary(int[] pixels, byte[] near) {
             opencv_imgproc.distanceTransform(source, target, opencv_imgproc.DIST_L2, opencv_imgproc.DIST_MASK_PRECISE);
             new FloatPointer(target.data()).get(distances);
         }
+        byte[] near = new byte[width * height];
         for (int row = 0, i = 0; row < box.height(); row++) {
             for (int column = 0; column < columns; column++, i++) {
                 // Squares of distances are whole numbers: no other distance is so near to the tolerance.
                 near[corner + row * width + column] = (byte) (distances[i] < tolerance + 1e-3 ? 1 : 0);
             }
         }
+        return new Boundary(pixels, near);
     }
 
     /**
      * The harmonic mean of precision and recall of a found boundary: the shares of it that are near the true one and of
      * the true one that are near it. Where both are empty it is 1.
-     *
-     * @return in [0, 1]
      */
     static double accuracy(Boundary truth, Boundary found) {
         if (truth.pixels.length == 0 || found.pixels.length == 0) {

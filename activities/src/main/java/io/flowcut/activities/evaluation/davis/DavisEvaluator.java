@@ -1,16 +1,20 @@
 package io.flowcut.activities.evaluation.davis;
 
+import static io.flowcut.activities.formats.benchmark.MaskFolder.sizeOf;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.evaluation.davis.DavisResult.Subject;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -28,16 +32,13 @@ public record DavisEvaluator(Task task, int maxProposals) {
 
     /** How found objects are given to true ones, and which frames count. */
     public enum Task {
-        /**
-         * Found objects are given to true ones so that the sum over the pairs of (J + F) / 2 is largest; all frames count
-         * (S. Caelles et al., "The 2019 DAVIS Challenge on VOS", arXiv 1905.00737).
-         */
+        /** Found objects are {@linkplain #assigned assigned} to true ones, and all frames count (S. Caelles et al., "The 2019 DAVIS Challenge on VOS", arXiv 1905.00737). */
         UNSUPERVISED,
         /** A found object is the true one of its label; the first and last frame do not count. */
         SEMI_SUPERVISED
     }
 
-    private record Frame(int width, int height, int proposals, FrameScores scores) {}
+    private record Frame(FrameSize size, int proposals, FrameScores scores) {}
 
     /**
      * @param found folder that holds a folder for each sequence, with an image named as each of its frames
@@ -45,18 +46,17 @@ public record DavisEvaluator(Task task, int maxProposals) {
      *     or holds a label that is too high
      */
     public DavisResult evaluate(List<Clip> truth, Path found) {
-        List<DavisResult.Sequence> sequences = new ArrayList<>();
-        for (Clip sequence : truth) {
-            Path folder = found.resolve(sequence.name());
-            if (!Files.isDirectory(folder)) {
-                throw badInput(folder, "no such folder; every sequence of the ground truth needs one");
-            }
-            sequences.add(evaluate(sequence, folder));
-        }
-        return new DavisResult(task, sequences);
+        return new DavisResult(
+                task,
+                truth.stream()
+                        .map(clip -> evaluate(clip, found.resolve(clip.name())))
+                        .toList());
     }
 
     private DavisResult.Sequence evaluate(Clip sequence, Path folder) {
+        if (!Files.isDirectory(folder)) {
+            throw badInput(folder, "no such folder; every sequence of the ground truth needs one");
+        }
         MaskFolder masks = new MaskFolder(sequence.masks());
         List<String> names = masks.names();
         Function<String, Path> found = FrameFiles.maskOf(folder);
@@ -71,21 +71,39 @@ public record DavisEvaluator(Task task, int maxProposals) {
                 .parallel()
                 .mapToObj(i -> compare(masks.read(names.get(i)), objects, found.apply(names.get(i))))
                 .toList();
-        Frame first = frames.get(0);
-        if (frames.stream().anyMatch(frame -> frame.width() != first.width() || frame.height() != first.height())) {
+        FrameSize size = frames.get(0).size();
+        if (frames.stream().anyMatch(frame -> !frame.size().equals(size))) {
             throw badInput(folder, "frames of different sizes");
         }
         int proposals = frames.stream().mapToInt(Frame::proposals).max().orElse(0);
-        SequenceScores given =
-                new SequenceScores(frames.stream().map(Frame::scores).toList(), objects, proposals);
+        List<FrameScores> scores = frames.stream().map(Frame::scores).toList();
+        List<Subject> given = task == Task.UNSUPERVISED
+                ? assigned(scores, objects, proposals)
+                : IntStream.range(0, objects)
+                        .mapToObj(i -> Subject.of(scores, i, i))
+                        .toList();
         return new DavisResult.Sequence(
-                sequence.name(),
-                names.size(),
-                counted,
-                first.width(),
-                first.height(),
-                proposals,
-                task == Task.UNSUPERVISED ? given.assigned() : given.byLabel());
+                sequence.name(), names.size(), counted, size.width(), size.height(), proposals, given);
+    }
+
+    /**
+     * Gives found objects to true ones so that the sum of (J + F) / 2 is largest. The result is by the label of the found object.
+     *
+     * @param proposals highest label found; empty masks stand for what is missing to the number of true objects
+     */
+    static List<Subject> assigned(List<FrameScores> frames, int objects, int proposals) {
+        double[][] cost = new double[objects][Math.max(objects, proposals)];
+        for (int object = 0; object < objects; object++) {
+            for (int found = 0; found < cost[object].length; found++) {
+                Subject pair = Subject.of(frames, object, found);
+                cost[object][found] = -(pair.region().mean() + pair.contour().mean()) / 2;
+            }
+        }
+        int[] assignment = HungarianAssignment.solve(cost);
+        return IntStream.range(0, objects)
+                .mapToObj(object -> Subject.of(frames, object, assignment[object]))
+                .sorted(Comparator.comparingInt(Subject::found))
+                .toList();
     }
 
     /** Reads a found frame, which must have the size of its truth. */
@@ -94,11 +112,8 @@ public record DavisEvaluator(Task task, int maxProposals) {
             throw badInput(file, "missing; every frame of the ground truth needs an image");
         }
         LabelMap found = PalettePng.read(file);
-        if (found.width() != truth.width() || found.height() != truth.height()) {
-            throw badInput(
-                    file,
-                    found.width() + "x" + found.height() + ", but its ground truth is " + truth.width() + "x"
-                            + truth.height());
+        if (!sizeOf(found).equals(sizeOf(truth))) {
+            throw badInput(file, sizeOf(found) + ", but its ground truth is " + sizeOf(truth));
         }
         return found;
     }
@@ -115,6 +130,6 @@ public record DavisEvaluator(Task task, int maxProposals) {
         }
         // As the official evaluator has it, which does not pass void pixels on in the semi-supervised task.
         LabelMap judged = task == Task.UNSUPERVISED ? FrameScores.outsideVoid(truth, found) : found;
-        return new Frame(truth.width(), truth.height(), proposals, FrameScores.compare(truth, objects, judged));
+        return new Frame(sizeOf(truth), proposals, FrameScores.compare(truth, objects, judged));
     }
 }

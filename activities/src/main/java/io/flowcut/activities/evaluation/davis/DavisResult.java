@@ -3,6 +3,7 @@ package io.flowcut.activities.evaluation.davis;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 
 /** J and F of a whole dataset. Global metrics are means over the objects of all sequences. */
 public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
@@ -13,8 +14,7 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
      * @param found label of the found object that was given to it; above {@link Sequence#proposals} when none was left
      * @param region J over the frames
      * @param contour F over the frames
-     * @param regionPerFrame J of each frame that counts
-     * @param contourPerFrame F of each frame that counts
+     * @param regionPerFrame J of each frame that counts, and {@code contourPerFrame} F
      */
     public record Subject(
             int truth,
@@ -22,11 +22,18 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
             Statistics region,
             Statistics contour,
             List<Double> regionPerFrame,
-            List<Double> contourPerFrame) {}
+            List<Double> contourPerFrame) {
+        /** A true object with a found one, both counted from 0. */
+        static Subject of(List<FrameScores> frames, int object, int found) {
+            List<Double> region =
+                    frames.stream().map(one -> one.region(object, found)).toList();
+            List<Double> contour =
+                    frames.stream().map(one -> one.contour(object, found)).toList();
+            return new Subject(object + 1, found + 1, Statistics.of(region), Statistics.of(contour), region, contour);
+        }
+    }
 
     /**
-     * One sequence.
-     *
      * @param proposals highest label found
      * @param objects the true objects, by the label of the found object; empty when the first frame shows none
      */
@@ -45,19 +52,22 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
 
     /** Means over objects, under their official names. */
     public static Map<String, Double> metrics(List<Subject> objects) {
-        Statistics region =
-                Statistics.mean(objects.stream().map(Subject::region).toList());
-        Statistics contour =
-                Statistics.mean(objects.stream().map(Subject::contour).toList());
+        double region = mean(objects, one -> one.region.mean);
+        double contour = mean(objects, one -> one.contour.mean);
         Map<String, Double> metrics = new LinkedHashMap<>();
-        metrics.put("J&F-Mean", (region.mean() + contour.mean()) / 2);
-        metrics.put("J-Mean", region.mean());
-        metrics.put("J-Recall", region.recall());
-        metrics.put("J-Decay", region.decay());
-        metrics.put("F-Mean", contour.mean());
-        metrics.put("F-Recall", contour.recall());
-        metrics.put("F-Decay", contour.decay());
+        metrics.put("J&F-Mean", (region + contour) / 2);
+        metrics.put("J-Mean", region);
+        metrics.put("J-Recall", mean(objects, one -> one.region.recall));
+        metrics.put("J-Decay", mean(objects, one -> one.region.decay));
+        metrics.put("F-Mean", contour);
+        metrics.put("F-Recall", mean(objects, one -> one.contour.recall));
+        metrics.put("F-Decay", mean(objects, one -> one.contour.decay));
         return metrics;
+    }
+
+    /** NaN over nothing. */
+    private static <T> double mean(List<T> all, ToDoubleFunction<T> value) {
+        return all.stream().mapToDouble(value).reduce(0, Double::sum) / all.size();
     }
 
     /**
@@ -73,38 +83,17 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
 
         /** The statistics of one object, from the measure in each frame, at least one. */
         static Statistics of(List<Double> values) {
-            long above =
-                    values.stream().filter(value -> value > RECALL_THRESHOLD).count();
-            double decay = mean(values, 0, border(1, values.size()))
-                    - mean(values, border(3, values.size()), values.size() - 1);
-            return new Statistics(mean(values, 0, values.size() - 1), (double) above / values.size(), decay);
+            int frames = values.size();
+            double first = DavisResult.mean(values.subList(0, border(1, frames) + 1), value -> value);
+            double last = DavisResult.mean(values.subList(border(3, frames), frames), value -> value);
+            double recall = DavisResult.mean(values, value -> value > RECALL_THRESHOLD ? 1 : 0);
+            return new Statistics(DavisResult.mean(values, value -> value), recall, first - last);
         }
 
         /** Index of the frame where a quarter ends and the next begins; it belongs to both, and halves are rounded up. */
         private static int border(int quarter, int frames) {
             double position = 1 + quarter * (frames - 1) / (double) QUARTERS;
             return (int) Math.rint(position + 1e-10) - 1;
-        }
-
-        private static double mean(List<Double> values, int first, int last) {
-            double sum = 0;
-            for (int i = first; i <= last; i++) {
-                sum += values.get(i);
-            }
-            return sum / (last - first + 1);
-        }
-
-        /** The mean of each figure; NaN over nothing. */
-        static Statistics mean(List<Statistics> all) {
-            double mean = 0;
-            double recall = 0;
-            double decay = 0;
-            for (Statistics one : all) {
-                mean += one.mean;
-                recall += one.recall;
-                decay += one.decay;
-            }
-            return new Statistics(mean / all.size(), recall / all.size(), decay / all.size());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.flowcut.activities.evaluation.davis;
 
 import io.flowcut.activities.objects.LabelMap;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * J and F of every true object with every found one, in one frame.
@@ -19,7 +20,14 @@ record FrameScores(int found, double[][] region, double[][] contour) {
      */
     static FrameScores compare(LabelMap truth, int objects, LabelMap found) {
         int foundObjects = found.highest(found.voidLabel());
-        long[][] shared = sharedPixels(truth, objects, found, foundObjects);
+        // Pixels by their true label, then by their found one.
+        long[][] shared = new long[objects + 1][foundObjects + 1];
+        for (int i = 0; i < truth.labels().length; i++) {
+            int object = truth.label(i);
+            if (object != 0 && object <= objects) {
+                shared[object][found.label(i)]++;
+            }
+        }
         Boundary[] trueBoundaries = Boundary.ofLabels(truth, objects);
         Boundary[] foundBoundaries = Boundary.ofLabels(found, foundObjects);
         int[] trueAreas = Arrays.copyOf(truth.areas(), objects + 1);
@@ -40,22 +48,8 @@ record FrameScores(int found, double[][] region, double[][] contour) {
 
     /** What is found outside the void pixels of the truth, which then count for nobody. */
     static LabelMap outsideVoid(LabelMap truth, LabelMap found) {
-        return LabelMap.of(
-                found.width(),
-                found.height(),
-                found.isDeep(),
-                i -> truth.label(i) == truth.voidLabel() ? 0 : found.label(i));
-    }
-
-    private static long[][] sharedPixels(LabelMap truth, int objects, LabelMap found, int foundObjects) {
-        long[][] shared = new long[objects + 1][foundObjects + 1];
-        for (int i = 0; i < truth.labels().length; i++) {
-            int object = truth.label(i);
-            if (object != 0 && object <= objects) {
-                shared[object][found.label(i)]++;
-            }
-        }
-        return shared;
+        IntUnaryOperator judged = i -> truth.label(i) == truth.voidLabel() ? 0 : found.label(i);
+        return LabelMap.of(found.width(), found.height(), found.isDeep(), judged);
     }
 
     /** J of a true object with a found one, both counted from 0. */

@@ -35,11 +35,7 @@ public final class SingleObjectEvaluator {
         }
     }
 
-    /**
-     * One sequence.
-     *
-     * @param frames names of the frames that count
-     */
+    /** @param frames names of the frames that count */
     public record Sequence(Clip clip, List<String> frames, Subject first, Subject all, Subject best) {
 
         public String name() {
@@ -76,15 +72,9 @@ public final class SingleObjectEvaluator {
                 .toList();
         List<FrameScores> tracks = frames.stream().map(Frame::tracks).toList();
         int highest = tracks.stream().mapToInt(FrameScores::found).max().orElse(0);
-        SequenceScores single = new SequenceScores(tracks, 1, highest);
-        SequenceScores together =
-                new SequenceScores(frames.stream().map(Frame::together).toList(), 1, 1);
-        return new Sequence(
-                clip,
-                counted,
-                single.byLabel().get(0),
-                together.byLabel().get(0),
-                single.assigned().get(0));
+        Subject all = Subject.of(frames.stream().map(Frame::together).toList(), 0, 0);
+        Subject best = DavisEvaluator.assigned(tracks, 1, highest).get(0);
+        return new Sequence(clip, counted, Subject.of(tracks, 0, 0), all, best);
     }
 
     private static Frame compare(LabelMap truth, Path foundFile) {

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -51,24 +50,20 @@ public final class WorstFrames {
     private static void draw(ContactSheet sheet, Cell cell, Path found) {
         Clip clip = cell.clip();
         LabelMap object = new MaskFolder(clip.masks()).read(cell.frame()).asOneObject();
-        MaskOverlay overlay = new MaskOverlay(
-                image(Optional.ofNullable(clip.frames().get(cell.frame())), object.width(), object.height()));
-        PalettePng.read(FrameFiles.maskOf(found.resolve(clip.name())).apply(cell.frame()))
-                .objects()
-                .forEach(overlay::add);
-        sheet.add(
-                overlay.paint(object.labels()),
-                String.format(Locale.ROOT, "%s %s, J %.3f", clip.name(), cell.frame(), cell.region()));
-    }
-
-    /** A frame at the size of its masks; grey where there is no image. */
-    private static BufferedImage image(Optional<Path> file, int width, int height) {
-        BufferedImage image = new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB);
+        // The frame at the size of its masks; grey where there is no image.
+        BufferedImage image = new BufferedImage(object.width(), object.height(), BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = image.createGraphics();
         graphics.setColor(Color.LIGHT_GRAY);
-        graphics.fillRect(0, 0, width, height);
-        file.ifPresent(path -> graphics.drawImage(FrameFiles.image(path), 0, 0, width, height, null));
+        graphics.fillRect(0, 0, object.width(), object.height());
+        Path frame = clip.frames().get(cell.frame());
+        if (frame != null) {
+            graphics.drawImage(FrameFiles.image(frame), 0, 0, object.width(), object.height(), null);
+        }
         graphics.dispose();
-        return image;
+        MaskOverlay overlay = new MaskOverlay(image);
+        Path tracks = FrameFiles.maskOf(found.resolve(clip.name())).apply(cell.frame());
+        PalettePng.read(tracks).objects().forEach(overlay::add);
+        String caption = String.format(Locale.ROOT, "%s %s, J %.3f", clip.name(), cell.frame(), cell.region());
+        sheet.add(overlay.paint(object.labels()), caption);
     }
 }

@@ -2,7 +2,6 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,14 +16,6 @@ record FirstFrames(int truth, int predicted) {
         int overhang() {
             return predicted.last() - truth.last();
         }
-    }
-
-    /** What the user said of a side or what its frame 0 proves; empty where it has none, since a first frame may have no objects. */
-    static Optional<Integer> known(Path side, boolean hasFrameZero, Optional<Integer> given, String option) {
-        if (hasFrameZero && given.orElse(0) != 0) {
-            throw badInput(side, "has a frame 0, but " + option + " says that frames count from 1");
-        }
-        return hasFrameZero ? Optional.of(0) : given;
     }
 
     /** An unknown side counts from 1, as the format has it. Beside a side that counts from 0, its first and last frames must show that. */
@@ -47,10 +38,8 @@ record FirstFrames(int truth, int predicted) {
     }
 
     private static RuntimeException open(Sequence side, String other, String option) {
-        return badInput(
-                side.source(),
-                "its frames may count from 1, or from 0 like those of " + other + "; say which with " + option
-                        + " 0 or " + option + " 1");
+        String cause = "its frames may count from 1, or from 0 like those of %s; say which with %s 0 or %s 1";
+        return badInput(side.source(), cause.formatted(other, option, option));
     }
 
     /** What is added to the number of a frame in the ground truth to get that in the predictions. */

@@ -39,8 +39,7 @@ final class Hota {
                 hota.association[t] += (double) frames[t] * frames[t] / (sequence.lengths(pair) - frames[t]);
             }
         });
-        sequence.objects().values().forEach(frames -> hota.detections += frames);
-        sequence.tracks().values().forEach(frames -> hota.detections += frames);
+        hota.detections = (long) sequence.objects().size() + sequence.tracks().size();
         return hota;
     }
 

@@ -1,7 +1,7 @@
 package io.flowcut.activities.evaluation.mot;
 
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.workflows.video.Box;
+import java.awt.geom.Rectangle2D;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,23 +15,15 @@ record MotDetection(
         long id,
         @Nullable String category,
         boolean ignored,
-        double left,
-        double top,
-        double width,
-        double height,
+        Rectangle2D.Double box,
         @Nullable Rle mask) {
-
-    static MotDetection of(long id, @Nullable String category, Rle mask) {
-        return of(id, category, /* ignored= */ false, mask);
-    }
-
     static MotDetection of(long id, @Nullable String category, boolean ignored, Rle mask) {
-        Box box = mask.box();
-        return new MotDetection(id, category, ignored, box.left(), box.top(), box.width(), box.height(), mask);
+        int[] box = mask.boundingBox();
+        return new MotDetection(id, category, ignored, new Rectangle2D.Double(box[0], box[1], box[2], box[3]), mask);
     }
 
     MotDetection withCategory(String other) {
-        return new MotDetection(id, other, ignored, left, top, width, height, mask);
+        return new MotDetection(id, other, ignored, box, mask);
     }
 
     Rle pixels() {
@@ -39,18 +31,17 @@ record MotDetection(
     }
 
     double boxIou(MotDetection other) {
-        double across = Math.min(left + width, other.left + other.width) - Math.max(left, other.left);
-        double down = Math.min(top + height, other.top + other.height) - Math.max(top, other.top);
-        return across <= 0 || down <= 0
-                ? 0
-                : across * down / (width * height + other.width * other.height - across * down);
+        double across = Math.min(box.getMaxX(), other.box.getMaxX()) - Math.max(box.x, other.box.x);
+        double down = Math.min(box.getMaxY(), other.box.getMaxY()) - Math.max(box.y, other.box.y);
+        double areas = box.width * box.height + other.box.width * other.box.height;
+        return across <= 0 || down <= 0 ? 0 : across * down / (areas - across * down);
     }
 
     /** 1 less the distance of the centres, in longer sides of this box. */
     double nearness(MotDetection other) {
-        double distance = Math.hypot(
-                left - other.left + (width - other.width) / 2, top - other.top + (height - other.height) / 2);
-        return Math.max(0, 1 - distance / Math.max(1, Math.max(width, height)));
+        double across = box.x - other.box.x + (box.width - other.box.width) / 2;
+        double down = box.y - other.box.y + (box.height - other.box.height) / 2;
+        return Math.max(0, 1 - Math.hypot(across, down) / Math.max(1, Math.max(box.width, box.height)));
     }
 
     double maskIou(MotDetection other) {

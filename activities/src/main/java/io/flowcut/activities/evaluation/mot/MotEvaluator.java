@@ -34,6 +34,7 @@ public final class MotEvaluator {
     private final MotOptions options;
     private final Map<String, Path> texts;
     private final Optional<LabelledDataset> dataset;
+    private final Map<String, LabelledVideo> videos = new LinkedHashMap<>();
     private final Set<String> notes = new LinkedHashSet<>();
     private boolean categorySeen;
 
@@ -50,6 +51,7 @@ public final class MotEvaluator {
         this.options = options;
         texts = DatasetFinder.isLabels(predicted) ? Map.of() : DatasetFinder.motTexts(predicted);
         dataset = texts.isEmpty() ? Optional.of(open(predicted)) : Optional.empty();
+        dataset.ifPresent(all -> all.videos().forEach(video -> videos.putIfAbsent(video.name(), video)));
     }
 
     private static LabelledDataset open(Path path) {
@@ -108,10 +110,9 @@ public final class MotEvaluator {
             scores.put(name, MotScores.of(overlaps));
         });
         if (options.category().isPresent() && !categorySeen) {
+            String advice = "; --gt-class without --class scores all tracks against a class";
             throw badInput(
-                    predicted,
-                    "no track has the class " + options.category().get()
-                            + "; --gt-class without --class scores all tracks against a class");
+                    predicted, "no track has the class " + options.category().get() + advice);
         }
         if (scores.size() < files.size()) {
             notes.add(scores.size() + " of " + files.size() + " sequences were scored; the others have no predictions");
@@ -121,9 +122,7 @@ public final class MotEvaluator {
 
     /** For each sequence of the ground truth that has predictions, their name. A single one on both sides may have any. */
     private Map<String, String> partners(Set<String> sequences) {
-        List<String> names = dataset.map(
-                        all -> all.videos().stream().map(LabelledVideo::name).toList())
-                .orElse(List.copyOf(texts.keySet()));
+        List<String> names = List.copyOf(dataset.isPresent() ? videos.keySet() : texts.keySet());
         String first = sequences.iterator().next();
         if (sequences.size() == 1 && names.size() == 1) {
             return Map.of(first, names.get(0));
@@ -161,7 +160,10 @@ public final class MotEvaluator {
         return masks;
     }
 
-    /** The files that are not scored tell it too, so that a sequence has the same metrics alone and in its set. */
+    /**
+     * What the user said of a side, or what its frame 0 proves; else empty, since a first frame may have no objects. The files that are not
+     * scored tell it too, so that a sequence has the same metrics alone and in its set.
+     */
     private static Optional<Integer> firstFrame(
             Path side, Map<String, Path> files, Map<String, Sequence> scored, Optional<Integer> given, String option) {
         if (scored.values().stream().noneMatch(Sequence::text)) {
@@ -172,7 +174,10 @@ public final class MotEvaluator {
         }
         boolean zero = scored.values().stream().anyMatch(one -> one.first() == 0)
                 || (given.isEmpty() && MotText.hasFrameZero(only(files, name -> !scored.containsKey(name))));
-        return FirstFrames.known(side, zero, given, option);
+        if (zero && given.orElse(0) != 0) {
+            throw badInput(side, "has a frame 0, but " + option + " says that frames count from 1");
+        }
+        return zero ? Optional.of(0) : given;
     }
 
     private void describe(Collection<Sequence> truths, boolean masks, FirstFrames first, ScoredClasses classes) {
@@ -187,10 +192,7 @@ public final class MotEvaluator {
     }
 
     private Sequence tracks(LabelledDataset all, String name, boolean masks) {
-        LabelledVideo video = all.videos().stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst()
-                .orElseThrow();
+        LabelledVideo video = Objects.requireNonNull(videos.get(name));
         if (!all.coverage(video).equals(Coverage.all(video.frames()))) {
             notes.add("objects in frames or regions that were not labelled count as missed");
         }
@@ -202,9 +204,8 @@ public final class MotEvaluator {
             throw badInput(found.source(), "has boxes, but the ground truth is scored by masks");
         }
         if (truth.size() != null && found.size() != null && !truth.size().equals(found.size())) {
-            throw badInput(
-                    found.source(),
-                    rules.sequence() + " has frames of " + found.size() + ", but its ground truth has " + truth.size());
+            String sizes = " has frames of " + found.size() + ", but its ground truth has " + truth.size();
+            throw badInput(found.source(), rules.sequence() + sizes);
         }
     }
 
@@ -228,9 +229,8 @@ public final class MotEvaluator {
         if (!truth.text()) {
             return IntStream.of(truth.frames());
         }
-        return IntStream.concat(
-                        IntStream.of(truth.frames()),
-                        IntStream.of(found.frames()).map(frame -> frame - first.shift()))
+        IntStream predicted = IntStream.of(found.frames()).map(frame -> frame - first.shift());
+        return IntStream.concat(IntStream.of(truth.frames()), predicted)
                 .filter(frame -> toTheEnd || frame <= truth.last())
                 .distinct()
                 .sorted();
@@ -238,26 +238,18 @@ public final class MotEvaluator {
 
     /** The number of a ground-truth frame among the predictions. */
     private static IntUnaryOperator places(Sequence truth, Sequence found, FirstFrames first) {
-        if (truth.text()) {
-            return frame -> frame + first.shift();
-        }
-        if (found.text()) {
-            // Masks of some frames alone are named by their frames' numbers, from 0 unless all frames from 1 on have
-            // one.
+        if (truth.text() || found.text()) {
             List<String> names = truth.names();
-            boolean numbered = names.stream().allMatch(name -> name.matches("\\d{1,9}"));
-            return numbered
-                            && Integer.parseInt(names.get(names.size() - 1)) - Integer.parseInt(names.get(0))
-                                    >= names.size()
-                    ? frame -> Integer.parseInt(names.get(frame - 1)) + first.predicted()
-                    : frame -> frame + first.shift();
+            boolean sparse = !truth.text()
+                    && names.stream().allMatch(name -> name.matches("\\d{1,9}"))
+                    && Integer.parseInt(names.get(names.size() - 1)) - Integer.parseInt(names.get(0)) >= names.size();
+            // Masks of some frames alone are named by their frames' numbers, from 0 unless all frames from 1 have one.
+            return frame -> sparse ? Integer.parseInt(names.get(frame - 1)) + first.predicted() : frame + first.shift();
         }
         ToIntFunction<String> index = FrameNames.index(found.names());
         if (truth.names().stream().allMatch(name -> index.applyAsInt(name) < 0)) {
-            throw badInput(
-                    truth.source(),
-                    "no mask has the name of a predicted frame, such as "
-                            + found.names().get(0));
+            String example = found.names().get(0);
+            throw badInput(truth.source(), "no mask has the name of a predicted frame, such as " + example);
         }
         return frame -> Math.max(-1, index.applyAsInt(truth.names().get(frame - 1))) + 1;
     }

@@ -33,10 +33,10 @@ public final class MotScores {
     static MotScores of(Overlaps sequence) {
         MotScores scores = new MotScores();
         scores.hota.add(Hota.of(sequence));
-        scores.objects = sequence.objects().size();
-        scores.tracks = sequence.tracks().size();
-        sequence.objects().values().forEach(frames -> scores.trueDetections += frames);
-        sequence.tracks().values().forEach(frames -> scores.predictedDetections += frames);
+        scores.objects = sequence.objects().elementSet().size();
+        scores.tracks = sequence.tracks().elementSet().size();
+        scores.trueDetections = sequence.objects().size();
+        scores.predictedDetections = sequence.tracks().size();
         scores.matchFrames(sequence);
         scores.matchIdentities(sequence);
         return scores;

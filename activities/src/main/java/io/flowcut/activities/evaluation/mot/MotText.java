@@ -7,6 +7,7 @@ import io.flowcut.activities.formats.labels.MotLabels;
 import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Rle;
+import java.awt.geom.Rectangle2D;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Collects the rows of a file of MOTChallenge or MOTS text into a sequence. */
@@ -42,10 +44,10 @@ final class MotText {
     static Map<String, Sequence> read(Map<String, Path> files) {
         Map<String, MotText> texts = new TreeMap<>();
         files.forEach((name, file) -> texts.put(name, new MotText(file)));
-        MotLabels.read(
-                files,
-                NUMBERS,
-                label -> Objects.requireNonNull(texts.get(label.image().name())).add(label));
+        MotLabels.read(files, NUMBERS, label -> {
+            String name = label.image().name();
+            Objects.requireNonNull(texts.get(name)).add(label);
+        });
         // The reader gives no class for a 0. Beside rows with classes it is one: detectors count them from 0.
         if (texts.values().stream().anyMatch(text -> text.unnumbered > 0 && !text.categories.isEmpty())) {
             texts.values().forEach(MotText::numberFromZero);
@@ -73,19 +75,17 @@ final class MotText {
         boolean ignored = label.shape().kind() == Shape.Kind.IGNORED;
         String category = label.category();
         Rle mask = label.shape().mask();
-        double[] box = label.shape().bounds();
         List<MotDetection> inFrame = frames.computeIfAbsent(image.frame(), frame -> new ArrayList<>());
-        if (!ignored
-                && inFrame.stream()
-                        .anyMatch(other -> !other.ignored()
-                                && other.id() == id
-                                && (mask == null || Objects.equals(other.category(), category)))) {
+        Predicate<MotDetection> same =
+                other -> other.id() == id && (mask == null || Objects.equals(other.category(), category));
+        if (!ignored && inFrame.stream().filter(same).anyMatch(other -> !other.ignored())) {
             throw badInput(file, "frame " + image.frame() + " has the identity " + id + " twice");
         }
+        double[] at = label.shape().bounds();
+        Rectangle2D.Double box = new Rectangle2D.Double(at[0], at[1], at[2] - at[0], at[3] - at[1]);
         inFrame.add(
                 mask == null
-                        ? new MotDetection(
-                                id, category, ignored, box[0], box[1], box[2] - box[0], box[3] - box[1], null)
+                        ? new MotDetection(id, category, ignored, box, null)
                         : MotDetection.of(id, category, ignored, mask));
         if (!ignored && category != null) {
             categories.merge(category, 1, Integer::sum);
@@ -123,6 +123,7 @@ final class MotText {
                 List.of(),
                 categories,
                 sizes.stream().findFirst().orElse(null),
-                masks.contains(true) ? Sequence.Kind.MASKS_IN_TEXT : Sequence.Kind.BOXES_IN_TEXT);
+                masks.contains(true),
+                /* text= */ true);
     }
 }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.evaluation.mot;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.flowcut.activities.objects.HungarianAssignment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,8 +10,13 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** All that the metrics know of a sequence: which objects and tracks each frame has, and the IoU of those that overlap. */
-final class Overlaps {
+/**
+ * All that the metrics know of a sequence: which objects and tracks each frame has, and the IoU of those that overlap.
+ *
+ * @param frames those that have both an object and a track. In TrackEval, no other frame interrupts a match
+ * @param objects the id of each object, once for each of its frames; {@code tracks} has the same of the tracks
+ */
+record Overlaps(List<List<Overlap>> frames, Multiset<Long> objects, Multiset<Long> tracks) {
     /** Keeps an IoU that equals a threshold from failing it by a rounding error. */
     static final double EPSILON = Math.ulp(1.0);
 
@@ -21,37 +28,22 @@ final class Overlaps {
 
     record Overlap(Pair pair, double iou) {}
 
-    private final List<List<Overlap>> frames = new ArrayList<>();
-    private final Map<Long, Integer> objects = new HashMap<>();
-    private final Map<Long, Integer> tracks = new HashMap<>();
+    Overlaps() {
+        this(new ArrayList<>(), HashMultiset.create(), HashMultiset.create());
+    }
 
     /** Takes the next frame. */
     void add(List<Long> seenObjects, List<Long> seenTracks, List<Overlap> overlaps) {
-        seenObjects.forEach(id -> objects.merge(id, 1, Integer::sum));
-        seenTracks.forEach(id -> tracks.merge(id, 1, Integer::sum));
+        objects.addAll(seenObjects);
+        tracks.addAll(seenTracks);
         if (!seenObjects.isEmpty() && !seenTracks.isEmpty()) {
             frames.add(overlaps);
         }
     }
 
-    /** The frames that have both an object and a track. In TrackEval, no other frame interrupts a match. */
-    List<List<Overlap>> frames() {
-        return frames;
-    }
-
-    /** The number of frames of each object. */
-    Map<Long, Integer> objects() {
-        return objects;
-    }
-
-    /** The number of frames of each track. */
-    Map<Long, Integer> tracks() {
-        return tracks;
-    }
-
     /** The frames of a pair's object plus those of its track. */
     int lengths(Pair pair) {
-        return objects.getOrDefault(pair.object(), 0) + tracks.getOrDefault(pair.track(), 0);
+        return objects.count(pair.object()) + tracks.count(pair.track());
     }
 
     /** The one-to-one matching with the highest total gain. Candidates without gain are never matched. */

@@ -9,9 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Takes out of a frame what is not scored: distractors with the boxes that match them, and unmatched masks that lie mostly in an ignore region.
@@ -21,15 +19,11 @@ import java.util.stream.Stream;
  * @param scored the numbers of the ground truth's classes that count; empty for all
  */
 record Preprocessing(String sequence, boolean masks, boolean centres, boolean benchmark, Optional<Set<String>> scored) {
-    private static final Set<String> DISTRACTORS = Stream.of(
-                    "person on vehicle", "static person", "distractor", "reflection")
-            .map(Preprocessing::number)
-            .collect(Collectors.toUnmodifiableSet());
-    private static final String DISTRACTOR_OF_MOT20 = number("non motorized vehicle");
+    /** A person on a vehicle, a static person, a distractor and a reflection, by their numbers in {@link MotLabels#CLASSES}. */
+    private static final Set<String> DISTRACTORS = Set.of("2", "7", "8", "12");
 
-    private static String number(String name) {
-        return Integer.toString(MotLabels.CLASSES.indexOf(name) + 1);
-    }
+    /** A non-motorized vehicle. */
+    private static final String DISTRACTOR_OF_MOT20 = "6";
 
     void add(List<MotDetection> truth, List<MotDetection> predicted, Overlaps sequence) {
         List<MotDetection> candidates =
@@ -47,8 +41,8 @@ record Preprocessing(String sequence, boolean masks, boolean centres, boolean be
         BitSet excused = masks ? inIgnoreRegion(truth, predicted) : new BitSet();
         for (Overlap match :
                 Overlaps.match(overlaps, one -> one.iou() < Overlaps.SAME - Overlaps.EPSILON ? 0 : one.iou())) {
-            excused.set((int) match.pair().track(), distracts(candidates.get((int)
-                    match.pair().object())));
+            Pair pair = match.pair();
+            excused.set((int) pair.track(), distracts(candidates.get((int) pair.object())));
         }
         List<Overlap> kept = new ArrayList<>();
         for (Overlap one : overlaps) {
@@ -76,10 +70,10 @@ record Preprocessing(String sequence, boolean masks, boolean centres, boolean be
 
     /** MOT15 has no classes. */
     private boolean counts(MotDetection object) {
+        String category = object.category();
         return !object.ignored()
-                && (object.category() == null
-                        || scored.isEmpty()
-                        || scored.get().contains(object.category()));
+                && (category == null
+                        || scored.map(some -> some.contains(category)).orElse(true));
     }
 
     private boolean distracts(MotDetection object) {
@@ -94,17 +88,14 @@ record Preprocessing(String sequence, boolean masks, boolean centres, boolean be
     }
 
     private static BitSet inIgnoreRegion(List<MotDetection> truth, List<MotDetection> predicted) {
-        List<Rle> regions = truth.stream()
+        Optional<Rle> region = truth.stream()
                 .filter(MotDetection::ignored)
                 .map(MotDetection::pixels)
-                .toList();
+                .reduce(Rle::or);
         BitSet inside = new BitSet();
-        if (!regions.isEmpty()) {
-            Rle region = Rle.union(regions);
-            for (int j = 0; j < predicted.size(); j++) {
-                Rle mask = predicted.get(j).pixels();
-                inside.set(j, 2 * Rle.intersection(mask, region) > mask.area());
-            }
+        for (int j = 0; region.isPresent() && j < predicted.size(); j++) {
+            Rle mask = predicted.get(j).pixels();
+            inside.set(j, 2 * Rle.intersection(mask, region.get()) > mask.area());
         }
         return inside;
     }

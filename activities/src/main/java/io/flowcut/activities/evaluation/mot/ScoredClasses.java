@@ -7,6 +7,7 @@ import io.flowcut.activities.formats.labels.MotLabels;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,8 @@ final class ScoredClasses {
                     .forEach(one -> lists.put(one.source(), DatasetFinder.motClasses(one.source(), root)));
         }
         first = MotText.firstClass(sequences);
-        benchmark = info && first == 1 && lists.values().stream().allMatch(this::fitsBenchmark);
+        benchmark =
+                info && first == 1 && lists.values().stream().allMatch(list -> list.isEmpty() || fitsBenchmark(list));
         chosen = options.truthCategories().isEmpty() ? choose(options.category()) : options.truthCategories();
         options.truthCategories().forEach(this::requireUsed);
     }
@@ -53,9 +55,6 @@ final class ScoredClasses {
     }
 
     private boolean fitsBenchmark(List<String> list) {
-        if (list.isEmpty()) {
-            return true;
-        }
         return masks
                 ? list.size() == MotLabels.MOTS_CLASSES.size() && list.get(1).matches(PEOPLE)
                 : list.size() == 1 || list.indexOf("distractor") == MotLabels.CLASSES.indexOf("distractor");
@@ -104,11 +103,9 @@ final class ScoredClasses {
     }
 
     private Optional<Set<String>> numbers(List<String> wanted, Sequence truth) {
-        return wanted.isEmpty()
-                ? Optional.empty()
-                : Optional.of(wanted.stream()
-                        .flatMap(name -> numbers(name, names(truth), first).stream())
-                        .collect(Collectors.toSet()));
+        Set<String> numbers = new HashSet<>();
+        wanted.forEach(name -> numbers.addAll(numbers(name, names(truth), first)));
+        return wanted.isEmpty() ? Optional.empty() : Optional.of(numbers);
     }
 
     /** The numbers of a class in predictions that are text. Without a class list, they are those of the ground truth or of the format. */
@@ -171,13 +168,11 @@ final class ScoredClasses {
     /** What was decided, as a clause. */
     String description() {
         SortedMap<String, Integer> rows = rows(chosen);
-        Set<String> scored = rows.keySet();
         int others = sum(rows(List.of())) - sum(rows);
+        String counting = rows.isEmpty() ? "no class" : "only " + String.join(", ", rows.keySet());
         String classes = others == 0
                 ? "all its classes count"
-                : (scored.isEmpty() ? "no class" : "only " + String.join(", ", scored)) + " counts, and "
-                        + others
-                        + " rows of other classes are left out (--gt-class)";
+                : counting + " counts, and " + others + " rows of other classes are left out (--gt-class)";
         return benchmark ? "MOTChallenge's rules apply because of seqinfo.ini; " + classes : classes;
     }
 }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param names the names of the frames from the first on, without endings; empty for a text file
  * @param categories how many rows of a text file have each class number, without those that are ignored
  * @param size null where nothing tells it
+ * @param text whether it is a text file, which has no line for the frames without objects
  */
 record Sequence(
         Path source,
@@ -37,22 +38,8 @@ record Sequence(
         List<String> names,
         Map<String, Integer> categories,
         @Nullable FrameSize size,
-        Kind kind) {
-
-    /** The frames without objects have no line in text. */
-    enum Kind {
-        BOXES_IN_TEXT,
-        MASKS_IN_TEXT,
-        MASKS
-    }
-
-    boolean masks() {
-        return kind != Kind.BOXES_IN_TEXT;
-    }
-
-    boolean text() {
-        return kind != Kind.MASKS;
-    }
+        boolean masks,
+        boolean text) {
 
     /** Label images, whose void pixels are an ignore region. */
     static Sequence ofMasks(Path folder) {
@@ -62,18 +49,17 @@ record Sequence(
         IntFunction<List<MotDetection>> detections = frame -> {
             LabelMap map = masks.read(files.get(frame - 1), size);
             List<MotDetection> found = new ArrayList<>();
-            map.objects().forEach((id, mask) -> found.add(MotDetection.of(id, null, mask)));
+            map.objects().forEach((id, mask) -> found.add(MotDetection.of(id, null, /* ignored= */ false, mask)));
             found.add(MotDetection.of(map.voidLabel(), null, /* ignored= */ true, map.mask(map.voidLabel())));
             return found;
         };
-        return new Sequence(
-                folder,
-                IntStream.rangeClosed(1, files.size()).toArray(),
-                detections,
-                ComputedList.of(files, CellTracking::numbered),
-                Map.of(),
-                size,
-                Kind.MASKS);
+        return ofFrames(folder, ComputedList.of(files, CellTracking::numbered), size, detections);
+    }
+
+    private static Sequence ofFrames(
+            Path source, List<String> names, FrameSize size, IntFunction<List<MotDetection>> detections) {
+        int[] frames = IntStream.rangeClosed(1, names.size()).toArray();
+        return new Sequence(source, frames, detections, names, Map.of(), size, /* masks= */ true, /* text= */ false);
     }
 
     /** @param layered whether masks hide each other as in the PNG and MOTS files of the same labels */
@@ -84,24 +70,21 @@ record Sequence(
         MasksByFrame<LabelledTrack> masks = new MasksByFrame<>(tracks, LabelledTrack::masks);
         IntFunction<List<MotDetection>> detections = frame -> {
             List<MasksByFrame.Seen<LabelledTrack>> seen = frame < 1 ? List.of() : masks.at(frame - 1);
-            List<Rle> whole = seen.stream().map(one -> one.mask().mask()).toList();
+            List<Rle> whole = seen.stream().map(MasksByFrame.Seen::pixels).toList();
             List<Rle> visible = layered ? LayeredMasks.visible(whole) : whole;
-            return IntStream.range(0, seen.size())
-                    .filter(i -> visible.get(i).area() > 0)
-                    .mapToObj(i -> MotDetection.of(
-                            seen.get(i).track().id(),
-                            classes.get(seen.get(i).track().category()),
-                            visible.get(i)))
-                    .toList();
+            List<MotDetection> found = new ArrayList<>();
+            for (int i = 0; i < seen.size(); i++) {
+                LabelledTrack track = seen.get(i).track();
+                if (visible.get(i).area() > 0) {
+                    found.add(MotDetection.of(
+                            track.id(), classes.get(track.category()), /* ignored= */ false, visible.get(i)));
+                }
+            }
+            return found;
         };
-        return new Sequence(
-                source,
-                IntStream.rangeClosed(1, video.frames()).toArray(),
-                detections,
-                ComputedList.of(dataset.frameNames(video), file -> CellTracking.numbered(Location.stemOfPath(file))),
-                Map.of(),
-                new FrameSize(video.width(), video.height()),
-                Kind.MASKS);
+        List<String> names =
+                ComputedList.of(dataset.frameNames(video), file -> CellTracking.numbered(Location.stemOfPath(file)));
+        return ofFrames(source, names, new FrameSize(video.width(), video.height()), detections);
     }
 
     int first() {

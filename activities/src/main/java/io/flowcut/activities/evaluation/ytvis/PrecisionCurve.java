@@ -1,6 +1,7 @@
 package io.flowcut.activities.evaluation.ytvis;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,9 @@ import java.util.Optional;
  * @param recall the highest recall, by IoU threshold
  */
 record PrecisionCurve(double[][] precision, double[] recall) {
+    /** Recall at which precision is read: 0 to 1. */
+    private static final double[] RECALL = evenly(0, 1, 101);
+
     private record Hit(double score, int matched, int ignored) {}
 
     /**
@@ -34,7 +38,7 @@ record PrecisionCurve(double[][] precision, double[] recall) {
         }
         // The sort is stable, so that equal scores stay in the order of the videos.
         hits.sort(Comparator.comparingDouble(Hit::score).reversed());
-        int thresholds = Thresholds.IOU.size();
+        int thresholds = VideoMatches.IOU.length;
         double[][] precision = new double[thresholds][];
         double[] recall = new double[thresholds];
         for (int t = 0; t < thresholds; t++) {
@@ -51,10 +55,17 @@ record PrecisionCurve(double[][] precision, double[] recall) {
                 recallAt[i] = (double) found / truths;
                 precisionAt[i] = found / (counted + Math.ulp(1.0));
             }
-            recall[t] = recallAt.length == 0 ? 0 : recallAt[recallAt.length - 1];
+            recall[t] = (double) found / truths;
             precision[t] = sampled(recallAt, precisionAt);
         }
         return Optional.of(new PrecisionCurve(precision, recall));
+    }
+
+    /** Rounded as NumPy's linspace rounds. */
+    static double[] evenly(double first, double last, int count) {
+        double[] values = new double[count];
+        Arrays.setAll(values, i -> i == count - 1 ? last : first + i * ((last - first) / (count - 1)));
+        return values;
     }
 
     /** The highest precision at or beyond each recall; 0 where the recall is not reached. */
@@ -62,10 +73,10 @@ record PrecisionCurve(double[][] precision, double[] recall) {
         for (int i = precisionAt.length - 1; i > 0; i--) {
             precisionAt[i - 1] = Math.max(precisionAt[i - 1], precisionAt[i]);
         }
-        double[] sampled = new double[Thresholds.RECALL.size()];
+        double[] sampled = new double[RECALL.length];
         int i = 0;
         for (int r = 0; r < sampled.length; r++) {
-            while (i < recallAt.length && recallAt[i] < Thresholds.RECALL.get(r)) {
+            while (i < recallAt.length && recallAt[i] < RECALL[r]) {
                 i++;
             }
             sampled[r] = i < recallAt.length ? precisionAt[i] : 0;

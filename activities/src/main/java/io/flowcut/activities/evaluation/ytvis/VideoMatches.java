@@ -5,10 +5,9 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.function.IntPredicate;
 
 /**
  * The results of one video and category against its true objects, in one range of areas. Bit t of a mask stands for the
@@ -20,6 +19,29 @@ import java.util.stream.IntStream;
  * @param truths number of true objects that must be found
  */
 record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
+    /** IoU above which a result is a hit: 0.5 to 0.95. */
+    static final double[] IOU = PrecisionCurve.evenly(0.5, 0.95, 10);
+
+    /** Sizes of objects that are told apart, by mean area in pixels over the frames that an object is seen in. */
+    enum Area {
+        ALL(0, 1e5 * 1e5),
+        SMALL(0, 128 * 128),
+        MEDIUM(128 * 128, 256 * 256),
+        LARGE(256 * 256, 1e5 * 1e5);
+
+        private final double least;
+        private final double most;
+
+        Area(double least, double most) {
+            this.least = least;
+            this.most = most;
+        }
+
+        boolean contains(double area) {
+            return area >= least && area <= most;
+        }
+    }
+
     /**
      * A true object or a result.
      *
@@ -28,8 +50,8 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
      */
     record Instance(double score, boolean crowd, List<Optional<Rle>> masks, double area) {
         static Instance of(VisFile.Entry entry, List<Optional<Rle>> masks) {
-            return new Instance(
-                    entry.score(), entry.crowd(), masks, entry.area() >= 0 ? entry.area() : meanArea(masks));
+            double area = entry.area() >= 0 ? entry.area() : meanArea(masks);
+            return new Instance(entry.score(), entry.crowd(), masks, area);
         }
 
         static Instance of(Track track, int frames) {
@@ -70,7 +92,7 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
      * @param iou by result and true object
      * @param range true objects outside do not count, nor do unmatched results outside
      */
-    static VideoMatches match(List<Instance> truths, List<Instance> results, double[][] iou, Thresholds.Area range) {
+    static VideoMatches match(List<Instance> truths, List<Instance> results, double[][] iou, Area range) {
         boolean[] ignore = new boolean[truths.size()];
         int counted = 0;
         for (int g = 0; g < ignore.length; g++) {
@@ -78,18 +100,19 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
             ignore[g] = truth.crowd() || !range.contains(truth.area());
             counted += ignore[g] ? 0 : 1;
         }
-        int[] order = IntStream.range(0, ignore.length)
-                .boxed()
-                .sorted(Comparator.comparing(g -> ignore[g]))
-                .mapToInt(Integer::intValue)
-                .toArray();
         double[] scores = results.stream().mapToDouble(Instance::score).toArray();
         int[] matched = new int[results.size()];
         int[] ignored = new int[results.size()];
-        for (int t = 0; t < Thresholds.IOU.size(); t++) {
+        for (int t = 0; t < IOU.length; t++) {
             boolean[] taken = new boolean[ignore.length];
             for (int d = 0; d < scores.length; d++) {
-                int best = best(truths, order, ignore, taken, iou[d], Thresholds.IOU.get(t));
+                int best = best(iou[d], IOU[t], g -> !taken[g] && !ignore[g]);
+                if (best < 0) {
+                    best = best(
+                            iou[d],
+                            IOU[t],
+                            g -> ignore[g] && (!taken[g] || truths.get(g).crowd()));
+                }
                 if (best >= 0) {
                     taken[best] = true;
                     matched[d] |= 1 << t;
@@ -102,19 +125,11 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
         return new VideoMatches(scores, matched, ignored, counted);
     }
 
-    private static int best(
-            List<Instance> truths, int[] order, boolean[] ignore, boolean[] taken, double[] iou, double least) {
+    /** The last of the free objects with the highest IoU; -1 where none has the least. */
+    private static int best(double[] iou, double least, IntPredicate free) {
         int best = -1;
-        double highest = least;
-        for (int g : order) {
-            if (taken[g] && !truths.get(g).crowd()) {
-                continue;
-            }
-            if (best >= 0 && !ignore[best] && ignore[g]) {
-                break;
-            }
-            if (iou[g] >= highest) {
-                highest = iou[g];
+        for (int g = 0; g < iou.length; g++) {
+            if (free.test(g) && iou[g] >= (best < 0 ? least : iou[best])) {
                 best = g;
             }
         }

@@ -1,7 +1,11 @@
 package io.flowcut.activities.evaluation.ytvis;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.flowcut.activities.evaluation.ytvis.VideoMatches.Area;
 import io.flowcut.activities.evaluation.ytvis.VideoMatches.Instance;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.formats.vis.VisFile.Entry;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -11,8 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -39,11 +45,11 @@ public final class YtvisEvaluator {
             Map<Integer, ApMetrics> perCategory,
             ApMetrics classAgnostic) {}
 
-    private record Key(int category, Thresholds.Area range) {}
+    private record Key(int category, Area range) {}
 
     /** Collects the matches of one video after the other. Tracks that are given in memory count as one category. */
     public static final class Clips {
-        private final Map<Key, List<VideoMatches>> matches = new HashMap<>();
+        private final ListMultimap<Key, VideoMatches> matches = ArrayListMultimap.create();
 
         public void add(int frames, List<Track> truth, List<Track> found) {
             Map<Key, VideoMatches> video = new HashMap<>();
@@ -53,8 +59,7 @@ public final class YtvisEvaluator {
         }
 
         private void add(Map<Key, VideoMatches> video) {
-            video.forEach((key, one) ->
-                    matches.computeIfAbsent(key, none -> new ArrayList<>()).add(one));
+            video.forEach(matches::put);
         }
 
         public ApMetrics metrics() {
@@ -63,27 +68,18 @@ public final class YtvisEvaluator {
 
         private ApMetrics metrics(List<Integer> categories) {
             return ApMetrics.of((range, most) -> categories.stream()
-                    .flatMap(category ->
-                            PrecisionCurve.of(matches.getOrDefault(new Key(category, range), List.of()), most).stream())
+                    .flatMap(category -> PrecisionCurve.of(matches.get(new Key(category, range)), most).stream())
                     .toList());
         }
     }
 
     /** @throws FlowCutException of type BadInput with the JSON path when a mask is malformed */
     public Result evaluate(VisFile truth, VisFile results) {
-        Map<Long, List<VisFile.Entry>> truths = truth.byVideo();
-        Map<Long, List<VisFile.Entry>> found = results.byVideo();
         List<Integer> categories = List.copyOf(new TreeSet<>(truth.categories().keySet()));
-        List<VisFile.Video> videos = new ArrayList<>(truth.videos().values());
-        videos.sort(Comparator.comparingLong(VisFile.Video::id));
+        List<VisFile.Video> videos = List.copyOf(new TreeMap<>(truth.videos()).values());
         Clips all = new Clips();
         videos.parallelStream()
-                .map(video -> video(
-                        video,
-                        truth,
-                        truths.getOrDefault(video.id(), List.of()),
-                        results,
-                        found.getOrDefault(video.id(), List.of())))
+                .map(video -> video(video, truth, results))
                 .toList()
                 .forEach(all::add);
         Map<Integer, ApMetrics> perCategory = new LinkedHashMap<>();
@@ -97,42 +93,37 @@ public final class YtvisEvaluator {
                 all.metrics());
     }
 
-    private static Map<Key, VideoMatches> video(
-            VisFile.Video video,
-            VisFile truth,
-            List<VisFile.Entry> trueEntries,
-            VisFile results,
-            List<VisFile.Entry> found) {
+    private static Map<Key, VideoMatches> video(VisFile.Video video, VisFile truth, VisFile results) {
         Set<Integer> categories = new TreeSet<>();
-        trueEntries.forEach(entry -> categories.add(entry.categoryId()));
-        found.forEach(entry -> categories.add(entry.categoryId()));
-        // With all categories as one, equal scores stand in the order of the categories.
-        List<VisFile.Entry> inOrder = new ArrayList<>();
-        categories.forEach(category -> inOrder.addAll(of(category, found)));
-        Map<VisFile.Entry, Instance> read = new HashMap<>();
-        Function<VisFile.Entry, Instance> reader =
+        truth.annotationsOf(video).forEach(entry -> categories.add(entry.categoryId()));
+        results.annotationsOf(video).forEach(entry -> categories.add(entry.categoryId()));
+        Map<Entry, Instance> read = new HashMap<>();
+        Function<Entry, Instance> reader =
                 entry -> read.computeIfAbsent(entry, key -> Instance.of(key, results.masks(key, video)));
         Map<Key, VideoMatches> matches = new HashMap<>();
+        // With all categories as one, equal scores stand in the order of the categories.
         List<Instance> allTruths = new ArrayList<>();
+        List<Entry> allFound = new ArrayList<>();
         for (int category : categories) {
-            List<Instance> truths = of(category, trueEntries).stream()
+            Predicate<Entry> own = entry -> entry.categoryId() == category;
+            List<Instance> truths = truth.annotationsOf(video).stream()
+                    .filter(own)
                     .map(entry -> Instance.of(entry, truth.masks(entry, video)))
                     .toList();
+            List<Entry> found =
+                    results.annotationsOf(video).stream().filter(own).toList();
+            match(matches, category, truths, best(found, Entry::score, reader));
             allTruths.addAll(truths);
-            match(matches, category, truths, best(of(category, found), VisFile.Entry::score, reader));
+            allFound.addAll(found);
         }
-        match(matches, AGNOSTIC, allTruths, best(inOrder, VisFile.Entry::score, reader));
+        match(matches, AGNOSTIC, allTruths, best(allFound, Entry::score, reader));
         return matches;
-    }
-
-    private static List<VisFile.Entry> of(int category, List<VisFile.Entry> entries) {
-        return entries.stream().filter(entry -> entry.categoryId() == category).toList();
     }
 
     private static <T> List<Instance> best(List<T> results, ToDoubleFunction<T> score, Function<T, Instance> reader) {
         return results.stream()
                 .sorted(Comparator.comparingDouble(score).reversed())
-                .limit(Thresholds.MOST_RESULTS)
+                .limit(ApMetrics.MOST_RESULTS)
                 .map(reader)
                 .toList();
     }
@@ -148,7 +139,7 @@ public final class YtvisEvaluator {
                 iou[d][g] = results.get(d).iou(truths.get(g));
             }
         }
-        for (Thresholds.Area range : Thresholds.Area.values()) {
+        for (Area range : Area.values()) {
             matches.put(new Key(category, range), VideoMatches.match(truths, results, iou, range));
         }
     }

@@ -2,12 +2,12 @@ package io.flowcut.activities.formats.benchmark;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
-import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.workflows.video.FrameRange;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to the complete frames. */
 public final class DatasetPart implements LabelledDataset {
@@ -103,11 +103,8 @@ public final class DatasetPart implements LabelledDataset {
 
     @Override
     public int[] labelledFrames(LabelledVideo video) {
-        return coverage(video)
-                .frames()
-                .frames()
-                .filter(frame -> keeps(video, frame))
-                .toArray();
+        IntStream labelled = coverage(video).frames().frames();
+        return labelled.filter(frame -> keeps(video, frame)).toArray();
     }
 
     @Override
@@ -116,19 +113,16 @@ public final class DatasetPart implements LabelledDataset {
     }
 
     @Override
-    public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
-        all.tracks(originals.get(video.index()), track -> {
-            int category = classes ? track.category() : VisFile.FOREGROUND.id();
-            List<TrackMask> masks = onlyComplete
-                    ? track.masks().stream()
-                            .filter(mask -> keeps(video, mask.frame()))
-                            .toList()
-                    : track.masks();
-            if (!onlyComplete || !masks.isEmpty()) {
-                // A parent may have no complete frame.
-                long parent = onlyComplete ? 0 : track.parent();
-                consumer.accept(new LabelledTrack(track.id(), category, track.score(), track.crowd(), masks, parent));
-            }
-        });
+    public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
+        return () -> Streams.stream(all.eachTrack(originals.get(video.index())))
+                .map(track -> classes ? track : withoutClass(track))
+                .map(track -> onlyComplete ? track.only(frame -> keeps(video, frame)) : Optional.of(track))
+                .flatMap(Optional::stream)
+                .iterator();
+    }
+
+    private static LabelledTrack withoutClass(LabelledTrack track) {
+        return new LabelledTrack(
+                track.id(), VisFile.FOREGROUND.id(), track.score(), track.crowd(), track.masks(), track.parent());
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.formats.benchmark;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
@@ -7,12 +8,12 @@ import io.flowcut.activities.output.SafeNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -21,11 +22,8 @@ import java.util.stream.Collectors;
  */
 public interface LabelledDataset {
     /**
-     * A video of a dataset.
-     *
-     * @param index index in the dataset, from 0
-     * @param name name, unique in the dataset; may hold {@code /}
-     * @param frames number of frames
+     * @param index in the dataset, from 0
+     * @param name unique in the dataset; may hold {@code /}
      */
     record LabelledVideo(int index, String name, int width, int height, int frames) {
         /** Its name as that of one file or folder: a {@code /} becomes {@code _}. */
@@ -38,9 +36,7 @@ public interface LabelledDataset {
      * An object of a video.
      *
      * @param id its id or label, unique in the video
-     * @param category id of its category
      * @param score how sure the label is; 1 for truth
-     * @param crowd whether it is a crowd of objects
      * @param masks its masks by frame, at most one a frame; may be empty
      * @param parent the id of the track that it divided from; 0 where there is none
      */
@@ -53,11 +49,15 @@ public interface LabelledDataset {
 
         /** The track in the labelled frames; empty where a person drew it in others alone. */
         public Optional<LabelledTrack> in(LabelledFrames frames) {
-            if (masks.stream().allMatch(mask -> frames.contains(mask.frame()))) {
-                return Optional.of(this);
-            }
+            return masks.stream().allMatch(mask -> frames.contains(mask.frame()))
+                    ? Optional.of(this)
+                    : only(frames::contains);
+        }
+
+        /** The track in some frames, and without its parent, which may lie in others. Empty where it has no mask in them. */
+        Optional<LabelledTrack> only(IntPredicate frames) {
             List<TrackMask> some =
-                    masks.stream().filter(mask -> frames.contains(mask.frame())).toList();
+                    masks.stream().filter(mask -> frames.test(mask.frame())).toList();
             return some.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new LabelledTrack(id, category, score, crowd, some, 0));
@@ -94,7 +94,6 @@ public interface LabelledDataset {
         return Set.of();
     }
 
-    /** All videos, in order. */
     List<LabelledVideo> videos();
 
     /** Names of a video's frames with their endings, relative to the folder of all videos. */
@@ -113,13 +112,15 @@ public interface LabelledDataset {
     /** The image of a frame; empty where the dataset is without. */
     Optional<Path> image(LabelledVideo video, int frame);
 
-    /** Tells of every object of a video, in the order of the dataset. */
-    void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer);
+    /** The objects of a video in the order of the dataset. Each is read when it is reached, so only one need be in memory. */
+    Iterable<LabelledTrack> eachTrack(LabelledVideo video);
+
+    default void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
+        eachTrack(video).forEach(consumer);
+    }
 
     /** The same objects as a list. */
     default List<LabelledTrack> tracks(LabelledVideo video) {
-        List<LabelledTrack> tracks = new ArrayList<>();
-        tracks(video, tracks::add);
-        return tracks;
+        return Lists.newArrayList(eachTrack(video));
     }
 }

@@ -18,9 +18,6 @@ import java.util.Objects;
 
 /** The label images of a video: a folder with a PNG or TIFF file a frame, or a TIFF stack. Thread-safe. */
 public final class MaskFolder {
-    /** So many images say whether the masks have soft edges. */
-    private static final int SAMPLES = 8;
-
     private final Map<String, Path> files = new LinkedHashMap<>();
 
     /** The place of each frame of a stack. */
@@ -40,15 +37,9 @@ public final class MaskFolder {
         } else {
             files.putAll(FrameFiles.masks(folder));
         }
-        List<Path> all = files.values().stream()
+        soft = PalettePng.areSoft(files.values().stream()
                 .filter(file -> !Tiff.isNamedLikeOne(file.toString()))
-                .toList();
-        int step = (all.size() + SAMPLES - 1) / SAMPLES;
-        boolean found = false;
-        for (int i = 0; i < all.size() && !found && (i > 0 || PalettePng.isGrey(all.get(0))); i += step) {
-            found = PalettePng.isSoft(all.get(i));
-        }
-        soft = found;
+                .toList());
     }
 
     static boolean isStack(Path path) {
@@ -93,15 +84,18 @@ public final class MaskFolder {
 
     /** The size of the first mask. */
     public FrameSize size() {
-        LabelMap first = read(files.keySet().iterator().next());
-        return new FrameSize(first.width(), first.height());
+        return sizeOf(read(files.keySet().iterator().next()));
+    }
+
+    public static FrameSize sizeOf(LabelMap map) {
+        return new FrameSize(map.width(), map.height());
     }
 
     /** Reads a frame, which must have this size. */
     public LabelMap read(String frame, FrameSize size) {
         LabelMap map = read(frame);
-        if (map.width() != size.width() || map.height() != size.height()) {
-            throw badInput(file(frame), map.width() + "x" + map.height() + " among frames of " + size);
+        if (!sizeOf(map).equals(size)) {
+            throw badInput(file(frame), sizeOf(map) + " among frames of " + size);
         }
         return map;
     }

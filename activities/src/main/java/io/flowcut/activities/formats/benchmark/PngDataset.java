@@ -10,7 +10,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Tiff;
-import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Label images, a {@link MaskFolder} for each video: DAVIS in all its layouts, the Cell Tracking Challenge, and what FlowCut writes. Where there
@@ -75,19 +74,19 @@ final class PngDataset implements LabelledDataset {
     }
 
     @Override
-    public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
+    public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
         Clip clip = clips.get(video.index());
         Map<Integer, List<TrackMask>> byLabel = new TreeMap<>();
         MaskFolder folder = new MaskFolder(clip.masks());
+        FrameSize size = new FrameSize(video.width(), video.height());
         Set<String> unread = new LinkedHashSet<>(folder.names());
         List<String> names = List.copyOf(frames(clip).keySet());
         for (int i = 0; i < names.size(); i++) {
             int frame = i;
             if (unread.remove(names.get(frame))) {
-                LabelMap map = folder.read(names.get(frame), new FrameSize(video.width(), video.height()));
-                map.objects()
-                        .forEach((label, mask) -> byLabel.computeIfAbsent(label, key -> new ArrayList<>())
-                                .add(new TrackMask(frame, mask, 1)));
+                Map<Integer, Rle> objects = folder.read(names.get(frame), size).objects();
+                objects.forEach((label, mask) ->
+                        byLabel.computeIfAbsent(label, key -> new ArrayList<>()).add(new TrackMask(frame, mask, 1)));
             }
         }
         if (!unread.isEmpty()) {
@@ -96,13 +95,13 @@ final class PngDataset implements LabelledDataset {
         Map<Long, Long> parents = new HashMap<>();
         for (String name : CellTracking.LISTS) {
             Location list = Location.of(clip.masks().resolve(name));
-            DiskFiles.FAST
-                    .read(list)
-                    .ifPresent(bytes -> parents.putAll(
-                            CellTracking.parents(list.toString(), TextFile.text(list.toString(), bytes))));
+            Optional<String> text = DiskFiles.FAST.read(list).map(bytes -> TextFile.text(list.toString(), bytes));
+            text.ifPresent(lines -> parents.putAll(CellTracking.parents(list.toString(), lines)));
         }
         parents.values().removeIf(parent -> !byLabel.containsKey(parent.intValue()));
-        byLabel.forEach((label, masks) -> consumer.accept(new LabelledTrack(
+        List<LabelledTrack> tracks = new ArrayList<>();
+        byLabel.forEach((label, masks) -> tracks.add(new LabelledTrack(
                 label, VisFile.FOREGROUND.id(), 1, /* crowd= */ false, masks, parents.getOrDefault((long) label, 0L))));
+        return tracks;
     }
 }

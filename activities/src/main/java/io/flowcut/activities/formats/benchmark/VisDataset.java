@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -33,18 +33,21 @@ final class VisDataset implements LabelledDataset {
     private final List<List<VisFile.Video>> entries = new ArrayList<>();
 
     private final List<LabelledVideo> videos = new ArrayList<>();
-    private final Map<Long, List<VisFile.Entry>> annotations;
 
     /** @param images folder that the names of frames are relative to */
     VisDataset(VisFile file, Optional<Path> images) {
         this.file = file;
         this.images = images;
-        annotations = file.byVideo();
+        VisFile.Video last = null;
         for (VisFile.Video entry : file.videos().values()) {
-            if (!goesOn(entry)) {
+            boolean nextPart = last != null
+                    && entry.name().equals(last.name())
+                    && entry.firstFrame() == last.firstFrame() + last.length();
+            if (!nextPart) {
                 entries.add(new ArrayList<>());
             }
             entries.get(entries.size() - 1).add(entry);
+            last = entry;
         }
         Set<String> names = new HashSet<>();
         for (List<VisFile.Video> parts : entries) {
@@ -57,16 +60,6 @@ final class VisDataset implements LabelledDataset {
             int frames = parts.stream().mapToInt(VisFile.Video::length).sum();
             videos.add(new LabelledVideo(videos.size(), name, first.width(), first.height(), frames));
         }
-    }
-
-    /** Whether an entry is the next part of the video before it. */
-    private boolean goesOn(VisFile.Video entry) {
-        if (entries.isEmpty()) {
-            return false;
-        }
-        List<VisFile.Video> before = entries.get(entries.size() - 1);
-        VisFile.Video last = before.get(before.size() - 1);
-        return entry.name().equals(last.name()) && entry.firstFrame() == last.firstFrame() + last.length();
     }
 
     @Override
@@ -91,7 +84,7 @@ final class VisDataset implements LabelledDataset {
 
     private Set<Long> ids(LabelledVideo video, Predicate<VisFile.Entry> wanted) {
         return entries.get(video.index()).stream()
-                .flatMap(part -> annotations.getOrDefault(part.id(), List.of()).stream())
+                .flatMap(part -> file.annotationsOf(part).stream())
                 .filter(wanted)
                 .map(VisFile.Entry::trackId)
                 .collect(Collectors.toSet());
@@ -104,13 +97,9 @@ final class VisDataset implements LabelledDataset {
 
     @Override
     public List<String> frameNames(LabelledVideo video) {
-        List<VisFile.Video> parts = entries.get(video.index());
-        PartNames names = new PartNames(parts);
-        return new ComputedList<>(
-                video.frames(),
-                names.current.isEmpty()
-                        ? frame -> video.name() + "/" + FrameSource.numbered(frame) + ".jpg"
-                        : names::get);
+        PartNames names = new PartNames(entries.get(video.index()));
+        IntFunction<String> numbered = frame -> video.name() + "/" + FrameSource.numbered(frame) + ".jpg";
+        return new ComputedList<>(video.frames(), names.current.isEmpty() ? numbered : names::get);
     }
 
     /** The names of the frames of a video, of which those of one part are in memory. */
@@ -147,23 +136,25 @@ final class VisDataset implements LabelledDataset {
     }
 
     @Override
-    public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
+    public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
         int start = entries.get(video.index()).get(0).firstFrame();
         MaskSpill spill = MaskSpill.temporary();
-        for (List<VisFile.Entry> pieces : pieces(video)) {
-            MaskSpill.Builder masks = spill.builder();
-            for (VisFile.Entry piece : pieces) {
-                VisFile.Video part = Objects.requireNonNull(file.videos().get(piece.videoId()));
-                List<Optional<Rle>> frames = file.unreadMasks(piece, part);
-                for (int frame = 0; frame < frames.size(); frame++) {
-                    int number = part.firstFrame() - start + frame;
-                    frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, piece.score())));
-                }
+        return ComputedList.of(pieces(video), pieces -> joined(pieces, start, spill.builder()));
+    }
+
+    /** @param start the number of the video's first frame in the file */
+    private LabelledTrack joined(List<VisFile.Entry> pieces, int start, MaskSpill.Builder masks) {
+        for (VisFile.Entry piece : pieces) {
+            VisFile.Video part = Objects.requireNonNull(file.videos().get(piece.videoId()));
+            List<Optional<Rle>> frames = file.unreadMasks(piece, part);
+            for (int frame = 0; frame < frames.size(); frame++) {
+                int number = part.firstFrame() - start + frame;
+                frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, piece.score())));
             }
-            VisFile.Entry first = pieces.get(0);
-            consumer.accept(new LabelledTrack(
-                    first.trackId(), first.categoryId(), first.score(), first.crowd(), masks.build(), first.parent()));
         }
+        VisFile.Entry first = pieces.get(0);
+        return new LabelledTrack(
+                first.trackId(), first.categoryId(), first.score(), first.crowd(), masks.build(), first.parent());
     }
 
     /** The annotations of each track of a video. One that goes on in a later part has the same number there. */
@@ -171,7 +162,7 @@ final class VisDataset implements LabelledDataset {
         List<List<VisFile.Entry>> tracks = new ArrayList<>();
         Map<Long, List<VisFile.Entry>> byNumber = new HashMap<>();
         for (VisFile.Video part : entries.get(video.index())) {
-            for (VisFile.Entry annotation : annotations.getOrDefault(part.id(), List.of())) {
+            for (VisFile.Entry annotation : file.annotationsOf(part)) {
                 List<VisFile.Entry> pieces = byNumber.get(annotation.trackId());
                 if (pieces == null || pieces.get(pieces.size() - 1).videoId() == part.id()) {
                     pieces = new ArrayList<>(1);

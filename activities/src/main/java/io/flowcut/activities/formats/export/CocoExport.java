@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.objects.Rle;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * COCO with an image for each frame: images have {@code video_id} and {@code frame_id} (from 0), annotations {@code
  * instance_id}, the same for one object through its video and no other one's, and its number in the video. A folder gets the frames too.
  */
-final class CocoExport extends JsonExport {
+final class CocoExport {
     private record Video(
             int id,
             String name,
@@ -41,55 +42,51 @@ final class CocoExport extends JsonExport {
     /** Where CVAT and Datumaro look for the number of a track. */
     private record Attributes(long trackId) {}
 
-    private long annotations;
-
-    private CocoExport(LabelledDataset dataset) {
-        super(dataset);
-    }
+    private CocoExport() {}
 
     static long write(Export export) {
-        CocoExport coco = new CocoExport(export.dataset());
         if (export.isFile(".json")) {
             export.noteIgnoredPixels();
-            return export.toFile(coco::writeFile);
+            return export.toJson(CocoExport::write);
         }
         return export.toImageFolder((images, folder) -> {
             images.write(folder, "images/train/");
-            return coco.writeFile(folder, "annotations/instances_train.json");
+            return export.toJson(folder, "annotations/instances_train.json", CocoExport::write);
         });
     }
 
-    @Override
-    void content(JsonGenerator json) throws IOException {
-        YouTubeVisWriter.begin(json, DESCRIPTION, null, dataset.namedBy().orElse(null), dataset.categories());
-        json.writeArrayFieldStart("videos");
+    /** Ids count from 1. */
+    private static long write(LabelledDataset dataset, JsonGenerator json) throws IOException {
+        YouTubeVisWriter.begin(json, YouTubeVisWriter.Info.of(dataset), dataset.categories());
         for (LabelledVideo video : dataset.videos()) {
             Rle ignored = dataset.coverage(video).ignored();
             json.writePOJO(new Video(video.index() + 1, video.name(), video.width(), video.height(), ignored));
         }
         json.writeEndArray();
         json.writeArrayFieldStart("images");
-        long images = 0;
+        long firstImage = 1;
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             for (int frame : dataset.labelledFrames(video)) {
                 json.writePOJO(new Image(
-                        images + frame + 1, names.get(frame), video.width(), video.height(), video.index() + 1, frame));
+                        firstImage + frame, names.get(frame), video.width(), video.height(), video.index() + 1, frame));
             }
-            images += video.frames();
+            firstImage += video.frames();
         }
         json.writeEndArray();
         json.writeArrayFieldStart("annotations");
-        long firstImage = 1;
+        long objects = 0;
+        long annotations = 0;
+        firstImage = 1;
         for (LabelledVideo video : dataset.videos()) {
-            long first = firstImage;
             LabelledFrames labelled = dataset.coverage(video).frames();
-            tracks(video, track -> {
+            for (LabelledTrack track : dataset.eachTrack(video)) {
+                objects++;
                 for (TrackMask mask : track.masks()) {
                     if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
                         json.writePOJO(new Annotation(
                                 ++annotations,
-                                first + mask.frame(),
+                                firstImage + mask.frame(),
                                 video.index() + 1,
                                 objects,
                                 track.category(),
@@ -101,10 +98,11 @@ final class CocoExport extends JsonExport {
                                 new Attributes(track.id())));
                     }
                 }
-            });
+            }
             firstImage += video.frames();
         }
         json.writeEndArray();
         json.writeEndObject();
+        return objects;
     }
 }

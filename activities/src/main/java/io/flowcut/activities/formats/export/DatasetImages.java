@@ -1,5 +1,7 @@
 package io.flowcut.activities.formats.export;
 
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
@@ -35,6 +37,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import javax.imageio.IIOImage;
 import javax.imageio.ImageIO;
@@ -93,12 +97,11 @@ public final class DatasetImages {
         if (recorded == null) {
             Location file = folder.resolve(OutputNames.RUN);
             try {
-                recorded = storage.files()
-                        .read(file)
-                        .flatMap(content -> RunManifest.read(file.toString(), content))
-                        .map(run -> new Outcomes(storage.artifacts())
-                                .byId(run.references().get(0)))
-                        .orElse(Map.of());
+                Optional<RunManifest> run =
+                        storage.files().read(file).flatMap(json -> RunManifest.read(file.toString(), json));
+                Outcomes outcomes = new Outcomes(storage.artifacts());
+                recorded =
+                        run.map(one -> outcomes.byId(one.references().get(0))).orElse(Map.of());
             } catch (FlowCutException e) {
                 e.rethrowUnless(ErrorType.LOST_ARTIFACT);
                 recorded = Map.of();
@@ -117,53 +120,38 @@ public final class DatasetImages {
         }
     }
 
-    interface Frames extends AutoCloseable {
-        BufferedImage read(int frame);
-
-        default double perSecond() {
-            return PER_SECOND;
-        }
-
-        /** Width over height of a pixel. */
-        default double pixelAspect() {
-            return 1;
+    /** @param pixelAspect width over height of a pixel */
+    record Frames(
+            IntFunction<BufferedImage> reader, DoubleSupplier perSecond, DoubleSupplier pixelAspect, Runnable closer)
+            implements AutoCloseable {
+        BufferedImage read(int frame) {
+            return reader.apply(frame);
         }
 
         @Override
-        default void close() {}
+        public void close() {
+            closer.run();
+        }
     }
 
     /** @throws FlowCutException of type BadInput when there are none, or others than were labelled */
     Frames open(LabelledVideo video) {
         SourceVideo source = sources.get(video.name());
         if (source == null) {
-            return frame -> opaque(FrameFiles.image(dataset.image(video, frame)
-                    .orElseThrow(() -> FlowCutException.badInput(
-                            video.name(), "the dataset has no images of its frames, which this format needs"))));
+            return new Frames(frame -> image(video, frame), () -> PER_SECOND, () -> 1, () -> {});
         }
         VideoInfo info = labelled(source);
         FrameSource frames = VideoIndex.open(info, storage);
-        return new Frames() {
-            @Override
-            public BufferedImage read(int frame) {
-                return frames.read(frame).buffered();
-            }
+        return new Frames(
+                frame -> frames.read(frame).buffered(),
+                () -> VideoIndex.framesPerSecond(info, storage.artifacts()).orElse(PER_SECOND),
+                () -> VideoIndex.pixelAspect(info, storage.artifacts()),
+                frames::close);
+    }
 
-            @Override
-            public double perSecond() {
-                return VideoIndex.framesPerSecond(info, storage.artifacts()).orElse(PER_SECOND);
-            }
-
-            @Override
-            public double pixelAspect() {
-                return VideoIndex.pixelAspect(info, storage.artifacts());
-            }
-
-            @Override
-            public void close() {
-                frames.close();
-            }
-        };
+    private BufferedImage image(LabelledVideo video, int frame) {
+        String missing = "the dataset has no images of its frames, which this format needs";
+        return opaque(FrameFiles.image(dataset.image(video, frame).orElseThrow(() -> badInput(video.name(), missing))));
     }
 
     /** The video as it was read when it was labelled. */
@@ -173,8 +161,8 @@ public final class DatasetImages {
                 new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)),
                 source.digest()));
         return EarlierReading.of(now, source.digest(), source.width(), source.height(), storage.artifacts())
-                .orElseThrow(() -> FlowCutException.badInput(
-                        source.uri(), "not the video that was labelled: its content changed since"));
+                .orElseThrow(
+                        () -> badInput(source.uri(), "not the video that was labelled: its content changed since"));
     }
 
     /** Settings under which the probe decodes no more than the range that was labelled, and colours are the same. */

@@ -15,7 +15,6 @@ import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.output.SafeNames;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +23,9 @@ import java.util.Map;
  * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every labelled frame. Objects get the labels 1, 2 and so on by falling score
  * (of equal ones in the order of the dataset); masks overlap as {@link LayeredMasks} has it.
  * Where tracks have classes, {@code meta.json} gives that of each label, as in YouTube-VOS.
- * Pixels that were not looked at are void.
+ * Pixels that were not looked at are void. From 255 objects on, the images are grey with 16 bits.
  */
 final class DavisExport {
-    /** The most objects that an image has room for. From 255 on, it is grey with 16 bits. */
-    private static final int MAX_OBJECTS = LayeredMasks.MAX_LABEL;
-
     private DavisExport() {}
 
     static long write(Export export) {
@@ -41,8 +37,9 @@ final class DavisExport {
         ObjectNode meta = Json.COMPACT.createObjectNode();
         for (LabelledVideo video : dataset.videos()) {
             List<LabelledTrack> tracks = dataset.tracks(video);
-            if (tracks.size() > MAX_OBJECTS) {
-                throw badInput(video.name(), tracks.size() + " objects, but a PNG has room for " + MAX_OBJECTS);
+            if (tracks.size() > LayeredMasks.MAX_LABEL) {
+                throw badInput(
+                        video.name(), tracks.size() + " objects, but a PNG has room for " + LayeredMasks.MAX_LABEL);
             }
             tracks.sort(Comparator.comparingDouble(LabelledTrack::score).reversed());
             write(dataset, video, tracks, output);
@@ -54,7 +51,7 @@ final class DavisExport {
                     labels.putObject(String.valueOf(labels.size() + 1)).put("category", classes.get(track.category())));
         }
         if (!classes.isEmpty()) {
-            output.write("meta.json", (meta.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8));
+            output.write("meta.json", meta.toPrettyString() + "\n");
         }
         return objects;
     }
@@ -64,21 +61,15 @@ final class DavisExport {
         List<LayeredMasks.Layer> layers = new ComputedList<>(
                 tracks.size(), i -> new LayeredMasks.Layer(i + 1, tracks.get(i).masks()));
         LayeredMasks masks = new LayeredMasks(video.width(), video.height(), layers);
-        List<String> names = names(dataset, video);
-        Rle ignored = dataset.coverage(video).ignored();
-        for (int frame : dataset.labelledFrames(video)) {
-            byte[] image = PalettePng.encode(masks.paint(frame, ignored));
-            output.write(video.fileName() + "/" + names.get(frame) + ".png", image);
-        }
-    }
-
-    /** Names of the frames without folder and ending, none alike. */
-    private static List<String> names(LabelledDataset dataset, LabelledVideo video) {
         List<String> names = ComputedList.of(
                 dataset.frameNames(video), file -> SafeNames.require(Location.stemOfPath(file), video.name()));
         FrameNames.repeated(names).ifPresent(name -> {
             throw badInput(video.name(), "two frames are called " + name);
         });
-        return names;
+        Rle ignored = dataset.coverage(video).ignored();
+        for (int frame : dataset.labelledFrames(video)) {
+            byte[] image = PalettePng.encode(masks.paint(frame, ignored));
+            output.write(video.fileName() + "/" + names.get(frame) + ".png", image);
+        }
     }
 }

@@ -18,12 +18,7 @@ public final class DoubtfulTracks {
     private static final double SUDDEN_GROWTH = 1.8;
     private static final int SHORT = 8;
 
-    /**
-     * A track that a person should look at.
-     *
-     * @param doubt how likely it is wrong, compared with others
-     * @param why in words
-     */
+    /** A track that a person should look at. Its {@code doubt} says how likely it is wrong, compared with others. */
     public record Doubt(LabelledVideo video, long track, int first, int last, double doubt, String why) {
         @Override
         public String toString() {
@@ -58,8 +53,6 @@ public final class DoubtfulTracks {
     }
 
     /**
-     * How doubtful one track is.
-     *
      * @param labelled the frames of the video that have labels
      * @param shots the first frame of each of its shots
      */

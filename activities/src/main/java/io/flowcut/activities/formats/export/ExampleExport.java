@@ -25,22 +25,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Crops of tracks as examples of their classes: for a person to sort, or for {@code flowcut label --examples}. */
-public final class ExampleExport {
+public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
 
     /** Tracks of a class that are written: as many as a person looks through at a glance. */
     private static final int MOST = 30;
 
-    private final LabelledDataset dataset;
-    private final DatasetImages images;
-    private final Map<Integer, String> classes;
-
     private record View(LabelledVideo video, long track, int category, double score, TrackMask mask) {}
-
-    public ExampleExport(LabelledDataset dataset, DatasetImages images) {
-        this.dataset = dataset;
-        this.images = images;
-        classes = dataset.classNames();
-    }
 
     static long write(Export export) {
         return export.toImageFolder((images, folder) -> new ExampleExport(export.dataset(), images).writeBest(folder));
@@ -53,16 +43,14 @@ public final class ExampleExport {
                 Comparator.comparingLong(view -> view.mask().mask().area());
         Map<Integer, List<View>> best = new TreeMap<>();
         for (LabelledVideo video : dataset.videos()) {
-            dataset.tracks(
-                    video,
-                    track -> views(video, track).max(bySize).ifPresent(view -> {
-                        List<View> ofClass = best.computeIfAbsent(track.category(), category -> new ArrayList<>());
-                        ofClass.add(view);
-                        ofClass.sort(bestFirst);
-                        if (ofClass.size() > MOST) {
-                            ofClass.remove(MOST);
-                        }
-                    }));
+            for (LabelledTrack track : dataset.eachTrack(video)) {
+                List<View> ofClass = best.computeIfAbsent(track.category(), category -> new ArrayList<>());
+                views(video, track).max(bySize).ifPresent(ofClass::add);
+                ofClass.sort(bestFirst);
+                if (ofClass.size() > MOST) {
+                    ofClass.remove(MOST);
+                }
+            }
         }
         List<View> chosen = best.values().stream().flatMap(List::stream).toList();
         cut(chosen, (view, crop) -> {
@@ -90,7 +78,7 @@ public final class ExampleExport {
     }
 
     private String name(View view) {
-        String name = classes.getOrDefault(view.category(), ClassNames.NONE);
+        String name = dataset.classNames().getOrDefault(view.category(), ClassNames.NONE);
         return name.isEmpty() ? String.valueOf(view.category()) : name;
     }
 
@@ -103,17 +91,16 @@ public final class ExampleExport {
 
     /** Reads each video once, from its start to its end. */
     private void cut(List<View> views, BiConsumer<View, ObjectCrop> cropped) {
-        views.stream()
-                .sorted(Comparator.comparingInt(view -> view.mask().frame()))
-                .collect(Collectors.groupingBy(View::video, LinkedHashMap::new, Collectors.toList()))
-                .forEach((video, ofVideo) -> {
-                    try (DatasetImages.Frames frames = images.open(video)) {
-                        for (View view : ofVideo) {
-                            TrackMask mask = view.mask();
-                            cropped.accept(view, ObjectCrop.of(rgb(frames.read(mask.frame())), mask.mask()));
-                        }
-                    }
-                });
+        Map<LabelledVideo, List<View>> byVideo = views.stream()
+                .sorted(Comparator.comparingInt(view -> view.mask.frame()))
+                .collect(Collectors.groupingBy(View::video, LinkedHashMap::new, Collectors.toList()));
+        byVideo.forEach((video, ofVideo) -> {
+            try (DatasetImages.Frames frames = images.open(video)) {
+                for (View view : ofVideo) {
+                    cropped.accept(view, ObjectCrop.of(rgb(frames.read(view.mask.frame())), view.mask.mask()));
+                }
+            }
+        });
     }
 
     private static RgbImage rgb(BufferedImage image) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.export;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -10,6 +11,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,11 +19,26 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
-/** One export: the dataset, where it goes, and what the user is told afterwards. Methods that write return the number of objects. */
-public final class Export {
+/**
+ * One export: the dataset, where it goes, and what the user is told afterwards. Methods that write return the number of objects.
+ *
+ * @param target a file or a folder, as the user named it
+ * @param every frames from one keyframe to the next, in formats that have keyframes
+ * @param notes what the format could not hold, a line each
+ */
+public record Export(
+        LabelledDataset dataset,
+        FileSystem files,
+        Location target,
+        int every,
+        TableOptions table,
+        Images images,
+        PolygonLoss loss,
+        List<String> notes) {
     /** Opens the frames of the dataset for as long as a format reads them. */
     public interface Images {
         long with(ToLongFunction<DatasetImages> reader);
@@ -31,35 +48,13 @@ public final class Export {
         long write(LabelledVideo video, OutputFolder folder, String file);
     }
 
-    private final LabelledDataset dataset;
-    private final FileSystem files;
-    private final Location target;
-    private final int every;
-    private final TableOptions table;
-    private final Images images;
-    private final PolygonLoss loss = new PolygonLoss();
-    private final List<String> notes = new ArrayList<>();
+    interface JsonWriter {
+        long write(LabelledDataset dataset, JsonGenerator json) throws IOException;
+    }
 
-    /**
-     * @param target a file or a folder, as the user named it
-     * @param every frames from one keyframe to the next, in formats that have keyframes
-     */
     public Export(
             LabelledDataset dataset, FileSystem files, Location target, int every, TableOptions table, Images images) {
-        this.dataset = dataset;
-        this.files = files;
-        this.target = target;
-        this.every = every;
-        this.table = table;
-        this.images = images;
-    }
-
-    LabelledDataset dataset() {
-        return dataset;
-    }
-
-    Location target() {
-        return target;
+        this(dataset, files, target, every, table, images, new PolygonLoss(), new ArrayList<>());
     }
 
     /** The target as an absolute path, for the formats that need one. */
@@ -85,34 +80,23 @@ public final class Export {
         return OutputFolder.ofExports(files, target.parent());
     }
 
-    TableOptions table() {
-        return table;
-    }
-
-    int every() {
-        return every;
-    }
-
-    long withImages(ToLongFunction<DatasetImages> reader) {
-        return images.with(reader);
-    }
-
-    public PolygonLoss loss() {
-        return loss;
-    }
-
     void note(String line) {
         notes.add(line);
     }
 
-    /** What the format could not hold, a line each. */
-    public List<String> notes() {
-        return notes;
+    /** The target is one JSON file. */
+    long toJson(JsonWriter writer) {
+        return toJson(around(), target.name(), writer);
     }
 
-    /** The target is one file; the writer gets its folder and its name. */
-    long toFile(ToLongBiFunction<OutputFolder, String> writer) {
-        return writer.applyAsLong(around(), target.name());
+    long toJson(OutputFolder folder, String file, JsonWriter writer) {
+        AtomicLong objects = new AtomicLong();
+        folder.write(file, out -> {
+            try (JsonGenerator json = YouTubeVisWriter.ELEMENTS.createGenerator(out)) {
+                objects.set(writer.write(dataset, json));
+            }
+        });
+        return objects.get();
     }
 
     /** Refuses videos whose files or folders, with this ending, would have one name. */
@@ -137,7 +121,7 @@ public final class Export {
             throw FlowCutException.config("--out: there are " + videos.size() + " videos; name a folder, which gets a "
                     + ending.substring(1) + " file for each (flowcut export --help)");
         }
-        return toFile((folder, file) -> writer.write(videos.get(0), folder, file));
+        return writer.write(videos.get(0), around(), target.name());
     }
 
     /** The target is an empty folder, since images of an earlier export would pass for a part of this one. */
@@ -160,9 +144,14 @@ public final class Export {
         });
     }
 
+    boolean hasIgnoredPixels() {
+        return dataset.videos().stream()
+                .anyMatch(video -> dataset.coverage(video).ignored() != null);
+    }
+
     /** For a file that lists the pixels which were not looked at, and has no image to hide them in. */
     void noteIgnoredPixels() {
-        if (dataset.videos().stream().anyMatch(video -> dataset.coverage(video).ignored() != null)) {
+        if (hasIgnoredPixels()) {
             notes.add(
                     "objects outside the labelled region have no masks; videos[].ignored has those pixels, which exports with images paint grey");
         }
@@ -175,9 +164,8 @@ public final class Export {
             if (labelled.count() < video.frames()) {
                 BitSet drawn = new BitSet();
                 dataset.tracks(video, track -> track.masks().forEach(mask -> drawn.set(mask.frame())));
-                frames += drawn.stream()
-                        .filter(frame -> !labelled.contains(frame))
-                        .count();
+                labelled.frames().forEach(drawn::clear);
+                frames += drawn.cardinality();
             }
         }
         if (frames > 0) {

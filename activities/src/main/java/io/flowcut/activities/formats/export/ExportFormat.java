@@ -14,11 +14,11 @@ public enum ExportFormat {
     coco(Unit.FRAMES, CocoExport::write),
     labelstudio(Unit.FRAMES, LabelStudioExport::write),
     mp4(Unit.FRAMES, VideoExport::write),
-    ytvis(Unit.TRACKS, YouTubeVisExport::write),
+    ytvis(Unit.TRACKS, YouTubeVisWriter::export),
     davis(Unit.FRAMES, DavisExport::write),
     tiff(Unit.TRACKS, LabelImageExport::writeStacks),
     ctc(Unit.FRAMES, LabelImageExport::writeChallenge),
-    rle(Unit.TRACKS, RleExport::write),
+    rle(Unit.TRACKS, export -> export.toJson(RleExport::write)),
     examples(Unit.TRACKS, ExampleExport::write);
 
     /** What a format consists of. */
@@ -31,7 +31,7 @@ public enum ExportFormat {
 
     private final Unit unit;
 
-    @SuppressWarnings("ImmutableEnumChecker") // A reference to a static method.
+    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     private final ToLongFunction<Export> writer;
 
     ExportFormat(Unit unit, ToLongFunction<Export> writer) {
@@ -47,7 +47,7 @@ public enum ExportFormat {
      */
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
-        if (unit == Unit.FRAMES) {
+        if (consistsOfFrames()) {
             export.noteFramesLeftOut();
         }
         return objects;

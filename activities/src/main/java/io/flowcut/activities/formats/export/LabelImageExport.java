@@ -7,14 +7,15 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.LayeredMasks;
+import io.flowcut.activities.output.LayeredMasks.Layer;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.error.FlowCutException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The tracks of a video as TIFF images of 16 bits. Their ids are the labels, unless one is too large; masks overlap as {@link LayeredMasks} has it. */
 final class LabelImageExport {
@@ -33,12 +34,8 @@ final class LabelImageExport {
         }
         tracks.forEach(track -> labels.put(track.id(), fit ? (int) track.id() : next()));
         highest = labels.values().stream().reduce(0, Math::max);
-        masks = new LayeredMasks(
-                video.width(),
-                video.height(),
-                tracks.stream()
-                        .map(track -> new LayeredMasks.Layer(label(track.id()), track.masks()))
-                        .toList());
+        List<Layer> layers = ComputedList.of(tracks, track -> new Layer(label(track.id()), track.masks()));
+        masks = new LayeredMasks(video.width(), video.height(), layers);
     }
 
     private int label(long id) {
@@ -78,8 +75,11 @@ final class LabelImageExport {
         return objects;
     }
 
-    /** A line of the list. */
-    private record Piece(int label, int first, int last, int parent) {}
+    private record Piece(int label, int first, int last, int parent) {
+        String line() {
+            return label + " " + first + " " + last + " " + parent + "\n";
+        }
+    }
 
     /** A label must be in every frame from its first to its last. So after a gap, a track goes on under a new one, whose parent is the one before. */
     private int writeResult(int[] frames, OutputFolder output) {
@@ -95,12 +95,10 @@ final class LabelImageExport {
             table[0] = 0;
             for (int own = 1; own < table.length; own++) {
                 if (table[own] > 0) {
-                    Piece before = latest.get(own);
-                    Piece now = before == null
-                            ? new Piece(own, t, t, 0)
-                            : before.last() == t - 1
-                                    ? new Piece(before.label(), before.first(), t, before.parent())
-                                    : new Piece(next(), t, t, before.label());
+                    Piece before = latest.getOrDefault(own, new Piece(own, t, t - 1, 0));
+                    Piece now = before.last() == t - 1
+                            ? new Piece(before.label(), before.first(), t, before.parent())
+                            : new Piece(next(), t, t, before.label());
                     latest.put(own, now);
                     pieces.put(now.label(), now);
                     table[own] = now.label();
@@ -117,11 +115,8 @@ final class LabelImageExport {
                 pieces.put(child.label(), new Piece(child.label(), child.first(), child.last(), parent.label()));
             }
         }
-        StringBuilder list = new StringBuilder();
-        pieces.values()
-                .forEach(one ->
-                        list.append(one.label() + " " + one.first() + " " + one.last() + " " + one.parent() + "\n"));
-        output.write(folder + "/" + CellTracking.RESULTS, list.toString().getBytes(StandardCharsets.US_ASCII));
+        String list = pieces.values().stream().map(Piece::line).collect(Collectors.joining());
+        output.write(folder + "/" + CellTracking.RESULTS, list);
         return latest.size();
     }
 }

@@ -13,9 +13,9 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +28,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import javax.imageio.stream.MemoryCacheImageOutputStream;
+import org.apache.commons.lang3.function.FailableBiConsumer;
 
 /**
  * Tasks for Label Studio with predictions in them. Its template for video has boxes and no masks, that for images has masks and no
@@ -37,6 +39,11 @@ import java.util.stream.Collectors;
 final class LabelStudioExport {
     private static final String MODEL = "FlowCut";
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    /** The bits that the length of a run may have. */
+    private static final int[] LENGTHS = {3, 4, 8, 16};
+
+    private static final int LONGEST_RUN = 1 << 16;
 
     private final LabelledDataset dataset;
     private final Map<Integer, String> classes;
@@ -67,14 +74,14 @@ final class LabelStudioExport {
         String labels = classes.values().stream()
                 .map(name -> "<Label value=\"" + escaped(name) + "\"/>")
                 .collect(Collectors.joining());
-        template("video.xml", """
+        output.write("video.xml", """
                 <View>
                   <Labels name="label" toName="video">%s</Labels>
                   <Video name="video" value="$video" frameRate="%s"/>
                   <VideoRectangle name="box" toName="video"/>
                 </View>
                 """.formatted(labels, DatasetImages.PER_SECOND));
-        template("images.xml", """
+        output.write("images.xml", """
                 <View>
                   <Image name="image" value="$image" zoom="true"/>
                   <BrushLabels name="mask" toName="image">%s</BrushLabels>
@@ -83,22 +90,15 @@ final class LabelStudioExport {
         return objects;
     }
 
-    private interface Tasks {
-        void write(JsonGenerator json, LabelledVideo video) throws IOException;
-    }
-
-    private void tasks(OutputStream out, Tasks ofVideo) throws IOException {
+    private void tasks(OutputStream out, FailableBiConsumer<JsonGenerator, LabelledVideo, IOException> ofVideo)
+            throws IOException {
         try (JsonGenerator json = Json.COMPACT.createGenerator(out)) {
             json.writeStartArray();
             for (LabelledVideo video : dataset.videos()) {
-                ofVideo.write(json, video);
+                ofVideo.accept(json, video);
             }
             json.writeEndArray();
         }
-    }
-
-    private void template(String file, String xml) {
-        output.write(file, xml.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String escaped(String text) {
@@ -147,7 +147,11 @@ final class LabelStudioExport {
             Path mp4 = work.path().resolve("video.mp4");
             try (DatasetImages.Frames frames = images.open(video);
                     Mp4Writer writer = new Mp4Writer(
-                            mp4, video.width(), video.height(), DatasetImages.PER_SECOND, frames.pixelAspect())) {
+                            mp4,
+                            video.width(),
+                            video.height(),
+                            DatasetImages.PER_SECOND,
+                            frames.pixelAspect().getAsDouble())) {
                 for (int frame : dataset.labelledFrames(video)) {
                     BufferedImage image = seen.painted(frames.read(frame), frame);
                     writer.add(image);
@@ -164,25 +168,21 @@ final class LabelStudioExport {
         }
     }
 
-    private void mask(ObjectNode node, SeenObject object, LabelledVideo video) {
+    private void mask(ObjectNode node, SeenObject object, LabelledVideo video) throws IOException {
         region(node, object.track(), "brushlabels", "mask", "image");
-        node.put("original_width", video.width())
-                .put("original_height", video.height())
-                .put("image_rotation", 0);
+        node.put("original_width", video.width()).put("original_height", video.height());
+        node.put("image_rotation", 0);
         ObjectNode value = node.putObject("value").put("format", "rle");
         value.putArray("brushlabels").add(classes.get(object.track().category()));
         ArrayNode rle = value.putArray("rle");
-        for (byte packed : new Brush().pack(object.mask().decode())) {
+        for (byte packed : packed(object.mask().decode().pixels())) {
             rle.add(packed & 0xff);
         }
     }
 
     private static ObjectNode region(ObjectNode node, LabelledTrack track, String type, String from, String to) {
-        node.put("id", "track-" + track.id())
-                .put("type", type)
-                .put("from_name", from)
-                .put("to_name", to);
-        return node.put("score", track.score());
+        node.put("id", "track-" + track.id()).put("type", type);
+        return node.put("from_name", from).put("to_name", to).put("score", track.score());
     }
 
     private static void task(JsonGenerator json, String kind, String url, ArrayNode result) throws IOException {
@@ -196,56 +196,26 @@ final class LabelStudioExport {
      * A mask as Label Studio's brush keeps it: an image with four equal bytes a pixel, packed by rle-pack of thi.ng/umbrella. After the
      * header come runs: a bit 1, the number of the size of the length, the length less 1, and the value.
      */
-    private static final class Brush {
-        private static final int[] LENGTHS = {3, 4, 8, 16};
-
-        private final ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        private int bits;
-        private int waiting;
-
-        byte[] pack(BinaryMask mask) {
-            byte[] pixels = mask.pixels();
-            write(4 * pixels.length, 32);
-            write(8 - 1, 5);
+    private static byte[] packed(byte[] pixels) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (MemoryCacheImageOutputStream bits = new MemoryCacheImageOutputStream(packed)) {
+            bits.writeInt(4 * pixels.length);
+            bits.writeBits(8 - 1, 5);
             for (int length : LENGTHS) {
-                write(length - 1, 4);
+                bits.writeBits(length - 1, 4);
             }
-            int start = 0;
-            for (int i = 1; i <= pixels.length; i++) {
-                if (i == pixels.length || pixels[i] != pixels[start]) {
-                    run(4 * (i - start), pixels[start] == 0 ? 0 : 255);
-                    start = i;
+            for (int start = 0, end = 0; start < pixels.length; start = end) {
+                while (end < pixels.length && end - start < LONGEST_RUN / 4 && pixels[end] == pixels[start]) {
+                    end++;
                 }
-            }
-            write(0, 7);
-            return packed.toByteArray();
-        }
-
-        private void run(int length, int value) {
-            for (int left = length; left > 0; ) {
-                int next = Math.min(left, 1 << 16);
-                int size = 0;
-                while (next > 1 << LENGTHS[size]) {
-                    size++;
-                }
-                write(1, 1);
-                write(size, 2);
-                write(next - 1, LENGTHS[size]);
-                write(value, 8);
-                left -= next;
+                int length = 4 * (end - start);
+                int size = Bisection.count(LENGTHS.length, i -> 1 << LENGTHS[i] < length);
+                bits.writeBit(1);
+                bits.writeBits(size, 2);
+                bits.writeBits(length - 1, LENGTHS[size]);
+                bits.writeBits(pixels[start] == 0 ? 0 : 255, 8);
             }
         }
-
-        /** Appends the lowest bits of a number, the highest of them first. */
-        private void write(int number, int count) {
-            for (int bit = count - 1; bit >= 0; bit--) {
-                bits = (bits << 1) | ((number >>> bit) & 1);
-                if (++waiting == 8) {
-                    packed.write(bits);
-                    bits = 0;
-                    waiting = 0;
-                }
-            }
-        }
+        return packed.toByteArray();
     }
 }

@@ -75,6 +75,10 @@ final class MeasuredTrack {
         return now().mask().area() * video.across() * video.down();
     }
 
+    double displacement() {
+        return now().shape().apart(first().shape());
+    }
+
     /** Moves on to the next frame that shows the object; returns whether there is one. */
     boolean advance() {
         Position found = null;
@@ -140,7 +144,7 @@ final class MeasuredTrack {
         zone = null;
         for (int i = 0; i < visits.size(); i++) {
             if (visits.get(i).add(position, lasts) && zone == null) {
-                zone = video.options().zones().get(i).name();
+                zone = video.zones().get(i).name();
             }
         }
         List<String> crossed = new ArrayList<>();

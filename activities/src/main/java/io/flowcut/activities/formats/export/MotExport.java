@@ -1,6 +1,8 @@
 package io.flowcut.activities.formats.export;
 
+import com.google.common.base.Joiner;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
 import io.flowcut.activities.formats.vis.VisFile;
@@ -26,12 +28,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The seventh column of boxes is a score in a tracker's result, and in ground truth a flag that TrackEval cuts to an integer. No number is
  * both, so these are two formats.
  */
-public final class MotExport {
+final class MotExport {
     /** Not a .txt file, which tools would take for a sequence. */
-    public static final String NAMES = "classes.names";
+    private static final String NAMES = "classes.names";
 
     private static final String ENDING = ".txt";
     private static final String GROUND_TRUTH = "gt.txt";
+
+    /** Datumaro refuses a file without imDir, imExt and frameRate. Labels have no frame rate, and count like a folder of frames. */
+    private static final String SEQUENCE =
+            "[Sequence]\nname=%s\nimDir=img1\nimExt=.jpg\nframeRate=25\nseqLength=%s\nimWidth=%s\nimHeight=%s\n";
 
     // The numbers that MOTS has fixed.
     private static final int CAR = 1;
@@ -96,7 +102,7 @@ public final class MotExport {
         if (used.stream().anyMatch(number -> number > 1)) {
             export.note("TrackEval's MOTChallenge reader takes class 1 alone; --no-classes gives it to all tracks");
         }
-        if (dataset.videos().stream().anyMatch(video -> dataset.coverage(video).ignored() != null)) {
+        if (export.hasIgnoredPixels()) {
             export.note("objects outside the labelled region have no boxes; mots marks those pixels as ignored");
         }
     }
@@ -146,26 +152,11 @@ public final class MotExport {
         for (LabelledVideo video : dataset.videos()) {
             String name = video.fileName();
             objects += write(video, folder, name + "/gt/" + GROUND_TRUTH);
-            folder.write(name + "/gt/labels.txt", lines(names));
+            folder.write(name + "/gt/labels.txt", String.join("\n", names) + "\n");
             folder.write(
-                    name + "/seqinfo.ini",
-                    lines(List.of(
-                            "[Sequence]",
-                            "name=" + name,
-                            // Datumaro refuses a file without these three. Labels have no frame rate, and count like a
-                            // folder of frames.
-                            "imDir=img1",
-                            "imExt=.jpg",
-                            "frameRate=25",
-                            "seqLength=" + video.frames(),
-                            "imWidth=" + video.width(),
-                            "imHeight=" + video.height())));
+                    name + "/seqinfo.ini", SEQUENCE.formatted(name, video.frames(), video.width(), video.height()));
         }
         return objects;
-    }
-
-    private static byte[] lines(List<String> lines) {
-        return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private long write(LabelledVideo video, OutputFolder folder, String file) {
@@ -173,10 +164,8 @@ public final class MotExport {
         Rle ignored = dataset.coverage(video).ignored();
         folder.write(file, out -> {
             for (int frame : dataset.labelledFrames(video)) {
-                List<SeenObject> inFrame = seen.in(frame).stream()
-                        .sorted(Comparator.comparingLong(
-                                object -> object.track().id()))
-                        .toList();
+                List<SeenObject> inFrame = new ArrayList<>(seen.in(frame));
+                inFrame.sort(Comparator.comparingLong(object -> object.track().id()));
                 String lines = rows == Rows.MASKS ? masks(frame + 1, inFrame, ignored) : boxes(frame + 1, inFrame);
                 out.write(lines.getBytes(StandardCharsets.US_ASCII));
             }
@@ -186,14 +175,13 @@ public final class MotExport {
 
     private void writeNames() {
         boolean folder = !export.isFile(ENDING);
-        if (dataset.classNames().isEmpty()) {
-            if (folder) {
-                // Those of an earlier export would name these tracks.
-                export.folder().delete(NAMES);
-            }
+        boolean named = !dataset.classNames().isEmpty();
+        if (folder && named) {
+            export.folder().write(NAMES, String.join("\n", names) + "\n");
         } else if (folder) {
-            export.folder().write(NAMES, lines(names));
-        } else if (!used.isEmpty()) {
+            // Those of an earlier export would name these tracks.
+            export.folder().delete(NAMES);
+        } else if (named && !used.isEmpty()) {
             export.note(used.stream()
                     .map(number -> number + " is " + names.get(number - 1))
                     .collect(Collectors.joining(", ", "class ", "")));
@@ -210,22 +198,14 @@ public final class MotExport {
         boolean truth = rows == Rows.GROUND_TRUTH_BOXES;
         StringBuilder lines = new StringBuilder();
         for (SeenObject object : objects) {
+            LabelledTrack track = object.track();
             Box box = object.mask().box();
-            double score = object.track().crowd()
-                    ? 0
-                    : truth ? 1 : Math.max(0.0001, object.track().score());
+            double given = truth ? 1 : Math.max(0.0001, track.score());
+            double score = track.crowd() ? 0 : given;
             belowOne |= score > 0 && score < 1;
-            lines.append(String.format(
-                    Locale.ROOT,
-                    truth ? "%d,%d,%d,%d,%d,%d,%.0f,%d,1\n" : "%d,%d,%d,%d,%d,%d,%.4f,%d,-1\n",
-                    frame,
-                    object.track().id(),
-                    box.left() + 1,
-                    box.top() + 1,
-                    box.width(),
-                    box.height(),
-                    score,
-                    classOf(object)));
+            lines.append(
+                    Joiner.on(',').join(frame, track.id(), box.left() + 1, box.top() + 1, box.width(), box.height()));
+            lines.append(String.format(Locale.ROOT, truth ? ",%.0f,%d,1\n" : ",%.4f,%d,-1\n", score, classOf(object)));
         }
         return lines.toString();
     }
@@ -254,9 +234,7 @@ public final class MotExport {
     }
 
     private static String line(int frame, long id, int category, Rle mask) {
-        return mask.area() == 0
-                ? ""
-                : frame + " " + id + " " + category + " " + mask.height() + " " + mask.width() + " " + mask.compressed()
-                        + "\n";
+        String line = Joiner.on(' ').join(frame, id, category, mask.height(), mask.width(), mask.compressed());
+        return mask.area() == 0 ? "" : line + "\n";
     }
 }

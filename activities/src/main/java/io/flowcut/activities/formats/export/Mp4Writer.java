@@ -7,9 +7,11 @@ import java.awt.image.BufferedImage;
 import java.awt.image.DataBufferByte;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.apache.commons.lang3.function.FailableRunnable;
 import org.bytedeco.ffmpeg.global.avcodec;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.bytedeco.javacv.FFmpegFrameRecorder;
+import org.bytedeco.javacv.Frame;
 import org.bytedeco.javacv.FrameRecorder;
 
 /** Writes an MP4 file that any browser plays: H.264, whose sides are even; an odd one loses a pixel. */
@@ -34,16 +36,16 @@ final class Mp4Writer implements AutoCloseable {
         recorder.setAspectRatio(pixelAspect);
         recorder.setVideoBitrate((int) Math.min(50e6, BITS_PER_PIXEL * width * height * framesPerSecond));
         recorder.setOption("movflags", "+faststart");
-        try {
-            recorder.start();
-        } catch (FrameRecorder.Exception e) {
-            throw failed(e);
-        }
+        call(recorder::start);
     }
 
-    private FlowCutException failed(FrameRecorder.Exception e) {
-        checkRoom();
-        return FlowCutException.storage(file, "the video cannot be written: " + e.getMessage(), e);
+    private void call(FailableRunnable<FrameRecorder.Exception> step) {
+        try {
+            step.run();
+        } catch (FrameRecorder.Exception e) {
+            checkRoom();
+            throw FlowCutException.storage(file, "the video cannot be written: " + e.getMessage(), e);
+        }
     }
 
     /** The recorder gives a full disk as a number, and does not tell of it at all while it ends the file. */
@@ -57,28 +59,15 @@ final class Mp4Writer implements AutoCloseable {
         Graphics2D graphics = image.createGraphics();
         graphics.drawImage(frame, 0, 0, null);
         graphics.dispose();
-        byte[] pixels = ((DataBufferByte) image.getRaster().getDataBuffer()).getData();
-        try {
-            recorder.recordImage(
-                    image.getWidth(),
-                    image.getHeight(),
-                    org.bytedeco.javacv.Frame.DEPTH_UBYTE,
-                    3,
-                    3 * image.getWidth(),
-                    avutil.AV_PIX_FMT_BGR24,
-                    ByteBuffer.wrap(pixels));
-        } catch (FrameRecorder.Exception e) {
-            throw failed(e);
-        }
+        ByteBuffer pixels = ByteBuffer.wrap(((DataBufferByte) image.getRaster().getDataBuffer()).getData());
+        int width = image.getWidth();
+        call(() -> recorder.recordImage(
+                width, image.getHeight(), Frame.DEPTH_UBYTE, 3, 3 * width, avutil.AV_PIX_FMT_BGR24, pixels));
     }
 
     @Override
     public void close() {
-        try {
-            recorder.close();
-            checkRoom();
-        } catch (FrameRecorder.Exception e) {
-            throw failed(e);
-        }
+        call(recorder::close);
+        checkRoom();
     }
 }

@@ -3,15 +3,17 @@ package io.flowcut.activities.formats.export;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.objects.TrackMask;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Run lengths by themselves: a line of JSON for each mask. */
-final class RleExport extends JsonExport {
+final class RleExport {
     private record Line(
             String video,
             int frame,
@@ -23,21 +25,16 @@ final class RleExport extends JsonExport {
             int[] size,
             String counts) {}
 
-    private RleExport(LabelledDataset dataset) {
-        super(dataset);
-    }
+    private RleExport() {}
 
-    static long write(Export export) {
-        return export.toFile(new RleExport(export.dataset())::writeFile);
-    }
-
-    @Override
-    void content(JsonGenerator json) {
+    static long write(LabelledDataset dataset, JsonGenerator json) throws IOException {
         Map<Integer, String> classes = dataset.classNames();
         json.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
+        long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
-            tracks(video, track -> {
+            for (LabelledTrack track : dataset.eachTrack(video)) {
+                objects++;
                 for (TrackMask mask : track.masks()) {
                     RunLengths lengths = RunLengths.of(mask.mask());
                     json.writePOJO(new Line(
@@ -51,7 +48,8 @@ final class RleExport extends JsonExport {
                             lengths.size(),
                             lengths.counts()));
                 }
-            });
+            }
         }
+        return objects;
     }
 }

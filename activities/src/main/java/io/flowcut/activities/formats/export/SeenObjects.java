@@ -5,10 +5,12 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import java.awt.image.BufferedImage;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The objects of a video, as each of its frames shows them. */
 final class SeenObjects {
@@ -31,10 +33,8 @@ final class SeenObjects {
     List<SeenObject> in(int frame) {
         return masks.at(frame).stream()
                 .map(seen -> new SeenObject(seen.track(), seen.pixels()))
-                .filter(object -> object.mask().area() > 0)
-                .sorted(Comparator.comparingLong(
-                                (SeenObject object) -> object.mask().area())
-                        .reversed())
+                .filter(object -> object.mask.area() > 0)
+                .sorted(Comparator.comparingLong(object -> -object.mask.area()))
                 .toList();
     }
 
@@ -52,10 +52,10 @@ final class SeenObjects {
 
     /** How many are seen in a labelled frame. */
     long count() {
+        Predicate<TrackMask> seen =
+                mask -> mask.mask().area() > 0 && coverage.frames().contains(mask.frame());
         return tracks.stream()
-                .filter(track -> track.masks().stream()
-                        .anyMatch(mask ->
-                                mask.mask().area() > 0 && coverage.frames().contains(mask.frame())))
+                .filter(track -> track.masks().stream().anyMatch(seen))
                 .mapToLong(LabelledTrack::id)
                 .distinct()
                 .count();

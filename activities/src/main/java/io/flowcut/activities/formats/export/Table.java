@@ -1,8 +1,11 @@
 package io.flowcut.activities.formats.export;
 
+import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
+import com.google.common.io.Closer;
 import com.google.common.io.CountingOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,15 +26,14 @@ import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.DelegatingPositionOutputStream;
 import org.apache.parquet.io.OutputFile;
 import org.apache.parquet.io.PositionOutputStream;
-import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
 import org.jspecify.annotations.Nullable;
 
-/** The columns of a table, and how its rows are written as CSV or Parquet, one at a time. Null and NaN are empty cells. */
-final class Table<T> {
+/** The columns of a table, and the CSV and Parquet files that its rows go to, one at a time. Null and NaN are empty cells. The files are whole once it is closed. */
+final class Table<T> implements Closeable {
     /** Bytes of a row group, which is all that Parquet holds in memory. */
     private static final long ROW_GROUP = 4L << 20;
 
@@ -43,18 +45,16 @@ final class Table<T> {
 
     private final List<Type> types = new ArrayList<>();
     private final List<Function<T, @Nullable Object>> cells = new ArrayList<>();
+    private final List<Format> formats = new ArrayList<>();
+    private final Closer closer = Closer.create();
 
-    /** Takes rows. The file is whole once this is closed. */
-    interface Rows<T> extends Closeable {
-        void add(T row) throws IOException;
+    private interface Format {
+        void write(List<@Nullable Object> row) throws IOException;
     }
 
     Table<T> text(String name, Function<T, @Nullable String> cell) {
-        return add(
-                Types.optional(PrimitiveTypeName.BINARY)
-                        .as(LogicalTypeAnnotation.stringType())
-                        .named(name),
-                cell::apply);
+        Type text = Types.optional(PrimitiveTypeName.BINARY).as(stringType()).named(name);
+        return add(text, cell::apply);
     }
 
     Table<T> flag(String name, Function<T, Boolean> cell) {
@@ -96,36 +96,25 @@ final class Table<T> {
     }
 
     /** @param ascii whether all text is; Excel reads other text as UTF-8 only after a byte order mark */
-    Rows<T> csv(OutputStream out, boolean ascii) throws IOException {
+    void toCsv(OutputStream out, boolean ascii) throws IOException {
         out.write((ascii ? "" : "\uFEFF").getBytes(StandardCharsets.UTF_8));
-        JsonGenerator csv = new CsvFactory()
-                .enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING)
-                .createGenerator(out);
+        CsvFactory factory = new CsvFactory().enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING);
+        JsonGenerator csv = factory.createGenerator(out);
+        closer.register(csv);
         csv.writeArray(types.stream().map(Type::getName).toArray(String[]::new), 0, types.size());
         Map<String, String> texts = new HashMap<>();
-        return new Rows<>() {
-            @Override
-            public void add(T row) throws IOException {
-                csv.writeStartArray();
-                for (Function<T, @Nullable Object> cell : cells) {
-                    Object value = cell.apply(row);
-                    csv.writeObject(
-                            value instanceof String text
-                                    ? texts.computeIfAbsent(text, Table::asText)
-                                    : value == null ? "" : value);
-                }
-                csv.writeEndArray();
+        formats.add(row -> {
+            csv.writeStartArray();
+            for (Object value : row) {
+                Object cell = value instanceof String text ? texts.computeIfAbsent(text, Table::asText) : value;
+                csv.writeObject(cell == null ? "" : cell);
             }
-
-            @Override
-            public void close() throws IOException {
-                csv.close();
-            }
-        };
+            csv.writeEndArray();
+        });
     }
 
     /** With dictionaries, and not compressed: the codecs need native libraries. */
-    Rows<T> parquet(OutputStream out) throws IOException {
+    void toParquet(OutputStream out) throws IOException {
         MessageType schema = new MessageType("table", types);
         ParquetWriter<Group> parquet = ExampleParquetWriter.builder(new StreamFile(new CountingOutputStream(out)))
                 .withConf(new PlainParquetConfiguration())
@@ -133,30 +122,36 @@ final class Table<T> {
                 .withRowGroupSize(ROW_GROUP)
                 .withDictionaryPageSize(1 << 15)
                 .build();
-        return new Rows<>() {
-            @Override
-            public void add(T row) throws IOException {
-                Group group = new SimpleGroup(schema);
-                for (int i = 0; i < cells.size(); i++) {
-                    Object value = cells.get(i).apply(row);
-                    if (value instanceof Double number) {
-                        group.add(i, number);
-                    } else if (value instanceof Long whole) {
-                        group.add(i, whole);
-                    } else if (value instanceof Boolean flag) {
-                        group.add(i, flag);
-                    } else if (value instanceof String text) {
-                        group.add(i, text);
-                    }
+        closer.register(parquet);
+        formats.add(row -> {
+            Group group = new SimpleGroup(schema);
+            for (int i = 0; i < row.size(); i++) {
+                Object value = row.get(i);
+                if (value instanceof Double number) {
+                    group.add(i, number);
+                } else if (value instanceof Long whole) {
+                    group.add(i, whole);
+                } else if (value instanceof Boolean flag) {
+                    group.add(i, flag);
+                } else if (value instanceof String text) {
+                    group.add(i, text);
                 }
-                parquet.write(group);
             }
+            parquet.write(group);
+        });
+    }
 
-            @Override
-            public void close() throws IOException {
-                parquet.close();
-            }
-        };
+    void write(T row) throws IOException {
+        List<@Nullable Object> values = new ArrayList<>(cells.size());
+        cells.forEach(cell -> values.add(cell.apply(row)));
+        for (Format format : formats) {
+            format.write(values);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        closer.close();
     }
 
     private record StreamFile(CountingOutputStream out) implements OutputFile {

@@ -5,19 +5,19 @@ import com.google.common.io.Closer;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.LineCrossings.Line;
-import io.flowcut.activities.formats.export.Table.Rows;
 import io.flowcut.activities.formats.export.TableOptions.Scale;
+import io.flowcut.activities.formats.export.ZoneVisits.Zone;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
-import java.awt.Shape;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,6 @@ final class TableExport {
     private final Map<Integer, String> classes;
     private final List<String> untimed = new ArrayList<>();
     private final List<FileSystem.Draft> drafts = new ArrayList<>();
-    private long objects;
 
     /**
      * What the tracks of a video are measured by.
@@ -53,8 +52,7 @@ final class TableExport {
             String unit,
             Set<Integer> cuts,
             Set<Long> checked,
-            TableOptions options,
-            List<Shape> zones,
+            List<Zone> zones,
             List<Line> lines) {}
 
     private TableExport(Export export) {
@@ -65,7 +63,7 @@ final class TableExport {
     }
 
     static long write(Export export) {
-        return export.withImages(new TableExport(export)::write);
+        return export.images().with(new TableExport(export)::write);
     }
 
     private long write(DatasetImages images) {
@@ -74,17 +72,29 @@ final class TableExport {
             zones(video);
             lines(video);
         }
+        boolean ascii = isAscii();
+        long objects = 0;
         try (Closer files = Closer.create()) {
-            try (Closer tables = Closer.create()) {
-                List<Rows<MeasuredTrack>> positions = open(positions(), "positions", "", files, tables);
-                List<Rows<MeasuredTrack>> tracks = open(tracks(), "tracks", "-tracks", files, tables);
+            try (Table<MeasuredTrack> positions = positions();
+                    Table<MeasuredTrack> tracks = tracks()) {
+                open(positions, "positions", "", ascii, files);
+                open(tracks, "tracks", "-tracks", ascii, files);
                 for (LabelledVideo video : dataset.videos()) {
                     MeasuredVideo measured = measured(video, images);
-                    dataset.tracks(video, track -> write(new MeasuredTrack(measured, track), positions, tracks));
+                    for (LabelledTrack track : dataset.eachTrack(video)) {
+                        MeasuredTrack row = new MeasuredTrack(measured, track);
+                        while (row.advance()) {
+                            positions.write(row);
+                        }
+                        if (row.frames > 0) {
+                            tracks.write(row);
+                            objects++;
+                        }
+                    }
                 }
             }
             drafts.forEach(FileSystem.Draft::commit);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             throw FlowCutException.storage(export.target(), "cannot be written: " + e.getMessage(), e);
         }
         if (!untimed.isEmpty()) {
@@ -94,56 +104,35 @@ final class TableExport {
         return objects;
     }
 
-    private void write(MeasuredTrack track, List<Rows<MeasuredTrack>> positions, List<Rows<MeasuredTrack>> tracks) {
-        while (track.advance()) {
-            add(track, positions);
-        }
-        if (track.frames > 0) {
-            add(track, tracks);
-            objects++;
-        }
-    }
-
-    private static void add(MeasuredTrack row, List<Rows<MeasuredTrack>> tables) {
-        try {
-            for (Rows<MeasuredTrack> table : tables) {
-                table.add(row);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** A folder gets both tables in both formats. A file gets the positions in its format, and the tracks come beside it. */
-    private List<Rows<MeasuredTrack>> open(
-            Table<MeasuredTrack> table, String inFolder, String suffix, Closer files, Closer tables)
+    private void open(Table<MeasuredTrack> table, String inFolder, String suffix, boolean ascii, Closer files)
             throws IOException {
         boolean folder = !export.isFile(CSV) && !export.isFile(PARQUET);
-        List<Rows<MeasuredTrack>> opened = new ArrayList<>();
-        for (String ending : List.of(CSV, PARQUET)) {
-            if (folder || export.isFile(ending)) {
-                FileSystem.Draft draft = folder
-                        ? export.folder().stage(inFolder + ending)
-                        : export.around().stage(Location.stem(export.target().name()) + suffix + ending);
-                files.register(draft::close);
-                drafts.add(draft);
-                OutputStream out = draft.stream();
-                Rows<MeasuredTrack> rows = ending.equals(CSV) ? table.csv(out, isAscii()) : table.parquet(out);
-                tables.register(rows);
-                opened.add(rows);
-            }
+        OutputFolder output = folder ? export.folder() : export.around();
+        String name = folder ? inFolder : Location.stem(export.target().name()) + suffix;
+        if (!export.isFile(PARQUET)) {
+            table.toCsv(stage(output, name + CSV, files), ascii);
         }
-        return opened;
+        if (!export.isFile(CSV)) {
+            table.toParquet(stage(output, name + PARQUET, files));
+        }
+    }
+
+    private OutputStream stage(OutputFolder output, String name, Closer files) {
+        FileSystem.Draft draft = output.stage(name);
+        files.register(draft::close);
+        drafts.add(draft);
+        return draft.stream();
     }
 
     private boolean isAscii() {
-        return CharMatcher.ascii().matchesAllOf(classes + " " + options + dataset.videos());
+        CharMatcher ascii = CharMatcher.ascii();
+        return ascii.matchesAllOf(classes + " " + options)
+                && dataset.videos().stream().allMatch(video -> ascii.matchesAllOf(video.name()));
     }
 
-    private List<Shape> zones(LabelledVideo video) {
-        return options.zones().stream()
-                .map(zone -> ZoneVisits.shape(zone, video))
-                .toList();
+    private List<Zone> zones(LabelledVideo video) {
+        return options.zones().stream().map(zone -> Zone.of(zone, video)).toList();
     }
 
     private List<Line> lines(LabelledVideo video) {
@@ -173,7 +162,6 @@ final class TableExport {
                 scale.unit(),
                 Set.copyOf(images.source(video).map(SourceVideo::shots).orElse(List.of())),
                 dataset.checked(video),
-                options,
                 zones(video),
                 lines(video));
     }
@@ -220,9 +208,7 @@ final class TableExport {
                 .whole("gaps", row -> row.gaps)
                 .number("duration", row -> row.duration)
                 .number("distance", row -> row.distance)
-                .number(
-                        "displacement",
-                        row -> row.now().shape().apart(row.first().shape()))
+                .number("displacement", MeasuredTrack::displacement)
                 .number("mean_speed", row -> row.distance / row.timeMoved)
                 .number("max_speed", row -> row.maxSpeed)
                 .number("mean_area", row -> row.areas / row.frames)
@@ -235,15 +221,11 @@ final class TableExport {
                     .number("first_in_" + name, row -> row.visits.get(zone).firstTime);
         }
         List<Line> lines = lines(dataset.videos().get(0));
-        for (int i = 0; i < lines.size(); i++) {
-            int line = i;
-            List<String> names = lines.get(i).directions();
-            table.whole(
-                            "crossings_" + names.get(0),
-                            row -> row.crossings.get(line).count(0))
-                    .whole(
-                            "crossings_" + names.get(1),
-                            row -> row.crossings.get(line).count(1));
+        for (int i = 0; i < 2 * lines.size(); i++) {
+            int line = i / 2;
+            int direction = i % 2;
+            String name = lines.get(line).directions().get(direction);
+            table.whole("crossings_" + name, row -> row.crossings.get(line).count(direction));
         }
         return table;
     }

@@ -17,8 +17,9 @@ final class VideoExport {
     private VideoExport() {}
 
     static long write(Export export) {
-        return export.withImages(images -> export.toFileForEachVideo(
-                ".mp4", (video, folder, file) -> write(export.dataset(), images, video, folder, file)));
+        return export.images()
+                .with(images -> export.toFileForEachVideo(
+                        ".mp4", (video, folder, file) -> write(export.dataset(), images, video, folder, file)));
     }
 
     private static long write(
@@ -32,7 +33,11 @@ final class VideoExport {
                     labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
             try (DatasetImages.Frames frames = images.open(video);
                     Mp4Writer writer = new Mp4Writer(
-                            mp4, video.width(), video.height(), share * frames.perSecond(), frames.pixelAspect())) {
+                            mp4,
+                            video.width(),
+                            video.height(),
+                            share * frames.perSecond().getAsDouble(),
+                            frames.pixelAspect().getAsDouble())) {
                 for (int frame : labelled) {
                     writer.add(paint(frames.read(frame), seen.in(frame), classes));
                 }

@@ -11,8 +11,6 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.SafeNames;
-import io.flowcut.workflows.video.Box;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -44,10 +42,8 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
 
     static long writeBoxes(Export export) {
         return write(export, mask -> {
-            Box box = mask.box();
-            return new double[] {
-                box.left() + box.width() / 2.0, box.top() + box.height() / 2.0, box.width(), box.height()
-            };
+            int[] box = mask.boundingBox();
+            return new double[] {box[0] + box[2] / 2.0, box[1] + box[3] / 2.0, box[2], box[3]};
         });
     }
 
@@ -67,7 +63,7 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
             String name = dataset.categories().get(i).name();
             yaml.append("  " + i + ": '" + name.replace("'", "''") + "'\n");
         }
-        output.write("data.yaml", yaml.toString().getBytes(StandardCharsets.UTF_8));
+        output.write("data.yaml", yaml.toString());
         return objects;
     }
 
@@ -122,11 +118,9 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
                     }
                     lines.append('\n');
                 }
-                output.write(
-                        "images/" + side + "/" + name + ".jpg",
-                        DatasetImages.jpeg(seen.painted(frames.read(frame), frame)));
-                output.write(
-                        "labels/" + side + "/" + name + ".txt", lines.toString().getBytes(StandardCharsets.UTF_8));
+                byte[] image = DatasetImages.jpeg(seen.painted(frames.read(frame), frame));
+                output.write("images/" + side + "/" + name + ".jpg", image);
+                output.write("labels/" + side + "/" + name + ".txt", lines.toString());
             }
         }
         return seen.count();

@@ -6,23 +6,28 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,17 +46,24 @@ public final class YouTubeVisWriter implements AutoCloseable {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
+    private static final String VERSION = "1.0";
+
     private final JsonGenerator json;
     private final Map<String, Integer> categoryIds = new HashMap<>();
     private boolean inAnnotations;
     private long videos;
     private long annotations;
 
-    private record Info(
+    record Info(
             String description,
             String version,
             @Nullable String labelledBy,
-            @Nullable String namedBy) {}
+            @Nullable String namedBy) {
+        static Info of(LabelledDataset exported) {
+            return new Info(
+                    "exported by FlowCut", VERSION, null, exported.namedBy().orElse(null));
+        }
+    }
 
     private record Category(int id, String name, String supercategory) {}
 
@@ -103,47 +115,52 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * Begins a file of labels.
      *
      * @param out closed with this writer
-     * @param description what the file is, in words
      * @param labelledBy how the labels were made
      * @param namedBy the model that gave the tracks their classes, if one did
      */
     public YouTubeVisWriter(
             OutputStream out, String description, String labelledBy, @Nullable String namedBy, List<String> classes)
             throws IOException {
-        this(ELEMENTS.createGenerator(out), description, labelledBy, namedBy, VisFile.Category.numbered(classes));
+        this(
+                ELEMENTS.createGenerator(out),
+                new Info(description, VERSION, labelledBy, namedBy),
+                VisFile.Category.numbered(classes));
     }
 
-    /** Begins a file of any dataset; the generator is one of {@link #ELEMENTS}. */
-    YouTubeVisWriter(
-            JsonGenerator json,
-            String description,
-            @Nullable String labelledBy,
-            @Nullable String namedBy,
-            List<VisFile.Category> categories)
-            throws IOException {
+    private YouTubeVisWriter(JsonGenerator json, Info info, List<VisFile.Category> categories) throws IOException {
         this.json = json;
         categories.forEach(category -> categoryIds.putIfAbsent(category.name(), category.id()));
-        begin(json, description, labelledBy, namedBy, categories);
+        begin(json, info, categories);
+    }
+
+    /** Writes what COCO and YouTube-VIS have in common, up to the first video. */
+    static void begin(JsonGenerator json, Info info, List<VisFile.Category> categories) throws IOException {
+        json.writeStartObject();
+        json.writePOJOField("info", info);
+        json.writePOJOField("licenses", List.of());
+        json.writePOJOField(
+                "categories", ComputedList.of(categories, one -> new Category(one.id(), one.name(), "object")));
         json.writeArrayFieldStart("videos");
     }
 
-    /** Begins an object with what COCO and YouTube-VIS have in common. */
-    static void begin(
-            JsonGenerator json,
-            String description,
-            @Nullable String labelledBy,
-            @Nullable String namedBy,
-            List<VisFile.Category> categories)
-            throws IOException {
-
-        json.writeStartObject();
-        json.writePOJOField("info", new Info(description, "1.0", labelledBy, namedBy));
-        json.writePOJOField("licenses", List.of());
-        json.writePOJOField(
-                "categories",
-                categories.stream()
-                        .map(category -> new Category(category.id(), category.name(), "object"))
-                        .toList());
+    /** Writes any dataset. */
+    static long export(Export export) {
+        export.noteIgnoredPixels();
+        return export.toJson((dataset, json) -> {
+            try (YouTubeVisWriter writer = new YouTubeVisWriter(json, Info.of(dataset), dataset.categories())) {
+                for (LabelledVideo video : dataset.videos()) {
+                    writer.video(video.width(), video.height(), dataset.frameNames(video), dataset.coverage(video));
+                }
+                for (LabelledVideo video : dataset.videos()) {
+                    FrameSize size = new FrameSize(video.width(), video.height());
+                    for (LabelledTrack track : dataset.eachTrack(video)) {
+                        writer.annotation(
+                                video.index() + 1L, new FrameRange(0, video.frames()), size, track, null, null);
+                    }
+                }
+                return writer.annotations;
+            }
+        });
     }
 
     /** Appends a video; all come before the first annotation. Their ids count from 1. */
@@ -151,8 +168,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
         video(width, height, fileNames, Coverage.all(fileNames.size()));
     }
 
-    /** The same for a video of which not all may have been looked at. */
-    public void video(int width, int height, List<String> fileNames, Coverage coverage) throws IOException {
+    private void video(int width, int height, List<String> fileNames, Coverage coverage) throws IOException {
         int[] labelled = coverage.frames().count() == fileNames.size()
                 ? null
                 : coverage.frames().frames().toArray();
@@ -194,11 +210,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
         }
     }
 
-    /**
-     * Appends an object of a video that was written before.
-     *
-     * @param length number of frames of the video; the frames of the track's masks lie below
-     */
+    /** Appends an object of a whole video with this number of frames. */
     public void annotation(long videoId, int length, Track track) throws IOException {
         annotation(videoId, new FrameRange(0, length), track, /* checked= */ false);
     }
@@ -211,24 +223,18 @@ public final class YouTubeVisWriter implements AutoCloseable {
      */
     public void annotation(long videoId, FrameRange part, Track track, boolean checked) throws IOException {
         int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());
-        TrackClass named = track.named();
         Rle first = track.masks().get(0).mask();
+        FrameSize size = new FrameSize(first.width(), first.height());
         LabelledTrack labelled = new LabelledTrack(
                 track.id(), category, track.score(), /* crowd= */ false, track.masks(), track.parent());
-        Double classScore = named == null ? null : named.score();
-        annotation(videoId, part, first.width(), first.height(), labelled, checked ? true : null, classScore);
-    }
-
-    /** Appends an object of any dataset. */
-    public void annotation(long videoId, int length, int width, int height, LabelledTrack track) throws IOException {
-        annotation(videoId, new FrameRange(0, length), width, height, track, null, null);
+        Double classScore = track.named() == null ? null : track.named().score();
+        annotation(videoId, part, size, labelled, checked ? true : null, classScore);
     }
 
     private void annotation(
             long videoId,
             FrameRange part,
-            int width,
-            int height,
+            FrameSize size,
             LabelledTrack track,
             @Nullable Boolean checked,
             @Nullable Double classScore)
@@ -247,8 +253,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 classScore,
                 TrackMask.before(masks, part.first()) > 0 ? true : null,
                 TrackMask.before(masks, part.end()) < masks.size() ? true : null,
-                width,
-                height,
+                size.width(),
+                size.height(),
                 part.size(),
                 byFrame(masks, part, RunLengths::of),
                 byFrame(masks, part, Rle::area),
@@ -257,26 +263,16 @@ public final class YouTubeVisWriter implements AutoCloseable {
 
     /** A value for each frame, made when it is written. */
     private static <T> Iterable<@Nullable T> byFrame(List<TrackMask> masks, FrameRange part, Function<Rle, T> value) {
-        return () -> new Iterator<@Nullable T>() {
-            private final Iterator<TrackMask> rest = masks.listIterator(TrackMask.before(masks, part.first()));
-            private @Nullable TrackMask coming = rest.hasNext() ? rest.next() : null;
-            private int frame = part.first();
-
-            @Override
-            public boolean hasNext() {
-                return frame < part.end();
-            }
-
-            @Override
-            public @Nullable T next() {
-                TrackMask mask = coming;
-                frame++;
-                if (mask == null || mask.frame() >= frame) {
-                    return null;
-                }
-                coming = rest.hasNext() ? rest.next() : null;
-                return mask.mask().area() > 0 ? value.apply(mask.mask()) : null;
-            }
+        return () -> {
+            ListIterator<TrackMask> rest = masks.listIterator(TrackMask.before(masks, part.first()));
+            IntFunction<@Nullable T> inFrame = frame -> {
+                boolean seen = rest.hasNext() && masks.get(rest.nextIndex()).frame() <= frame;
+                Rle mask = seen ? rest.next().mask() : null;
+                return mask != null && mask.area() > 0 ? value.apply(mask) : null;
+            };
+            return IntStream.range(part.first(), part.end())
+                    .<@Nullable T>mapToObj(inFrame)
+                    .iterator();
         };
     }
 

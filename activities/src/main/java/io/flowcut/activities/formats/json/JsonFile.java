@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.json;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -30,7 +31,7 @@ import java.util.List;
  * element at a time by the offset at which it begins. Nothing of it stays in memory. Neither does a long list within an element, such as
  * the masks of a track through a day of video: it is read page by page when it is asked for.
  */
-public final class JsonFile {
+public record JsonFile(Path file) {
     /** Section of the elements of a file that is one list. */
     public static final String WHOLE = "";
 
@@ -43,24 +44,14 @@ public final class JsonFile {
     /** Values of a list within an element that are in memory at a time. */
     private static final int PAGE = 1024;
 
-    private static final JsonMapper JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             // Python writes NaN and Infinity into JSON; they are read to be refused with their place.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-            .build();
-
-    static {
-        JSON.getFactory()
-                .setStreamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(64)
-                        .maxStringLength(MAX_TEXT)
-                        .build());
-    }
-
-    private final Path file;
-
-    public JsonFile(Path file) {
-        this.file = file;
-    }
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(64)
+                    .maxStringLength(MAX_TEXT)
+                    .build())
+            .build());
 
     /** A parser with the same limits, for the start of a file or for a small one. */
     public static JsonParser parser(InputStream in) throws IOException {
@@ -68,7 +59,6 @@ public final class JsonFile {
     }
 
     /** Told every element of every list of the file. */
-    @FunctionalInterface
     public interface ElementVisitor {
         /**
          * @param section name of the list; {@link #WHOLE} where the file is one

@@ -2,8 +2,12 @@ package io.flowcut.activities.formats.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.objects.Polygons;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A value in a JSON file. Whatever is not as it must be is a BadInput that names the file, the place as a path such as
@@ -51,7 +55,6 @@ public record JsonPlace(String source, String path, JsonNode value) {
         throw problem("must be a whole number from " + least + " to " + most);
     }
 
-    /** Any number that is finite. */
     public double finite() {
         if (value.isNumber() && Double.isFinite(value.asDouble())) {
             return value.asDouble();
@@ -62,6 +65,13 @@ public record JsonPlace(String source, String path, JsonNode value) {
     /** The finite numbers of the list that must be here. */
     public double[] numbers() {
         return elements().stream().mapToDouble(JsonPlace::finite).toArray();
+    }
+
+    /** The same for whole numbers from 0. */
+    public int[] naturals() {
+        return elements().stream()
+                .mapToInt(one -> (int) one.whole(0, Integer.MAX_VALUE))
+                .toArray();
     }
 
     /** Yes or no, as true and false or as 1 and 0. */
@@ -76,7 +86,40 @@ public record JsonPlace(String source, String path, JsonNode value) {
         return value.asText();
     }
 
-    /** The error of the value that is here. */
+    /** A mask as COCO and YouTube-VIS write it: compressed or plain run lengths of this size, or polygons. Empty for null. */
+    public Optional<Rle> mask(int width, int height) {
+        if (isNull() || (value.isArray() && value.isEmpty())) {
+            return Optional.empty();
+        }
+        if (value.isArray()) {
+            return Optional.of(Polygons.rasterize(
+                    elements().stream().map(JsonPlace::corners).toList(), width, height));
+        }
+        JsonPlace size = get("size");
+        if (!Arrays.equals(size.naturals(), new int[] {height, width})) {
+            throw size.problem(size.value + ", but the frame is [" + height + ", " + width + "] (height, width)");
+        }
+        return Optional.of(get("counts").runLengths(width, height));
+    }
+
+    private Rle runLengths(int width, int height) {
+        int[] plain = value.isTextual() ? null : naturals();
+        try {
+            return plain == null ? Rle.parse(width, height, text()) : Rle.ofCounts(width, height, plain);
+        } catch (FlowCutException e) {
+            String cause = String.valueOf(e.getMessage()).replaceFirst("^mask: ", "");
+            throw FlowCutException.badInput(source, path + ": " + cause);
+        }
+    }
+
+    private double[] corners() {
+        double[] corners = numbers();
+        if (corners.length < 6 || corners.length % 2 != 0) {
+            throw problem("a polygon needs x and y of at least 3 corners, not " + corners.length + " numbers");
+        }
+        return corners;
+    }
+
     public FlowCutException problem(String cause) {
         String text = value.isMissingNode() ? "missing" : value.isValueNode() ? cause + ", not " + shown() : cause;
         return FlowCutException.badInput(source, path.isEmpty() ? text : path + ": " + text);

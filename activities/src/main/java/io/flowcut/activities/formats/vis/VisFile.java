@@ -2,10 +2,10 @@ package io.flowcut.activities.formats.vis;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.activities.formats.json.JsonPlace;
-import io.flowcut.activities.formats.json.Segmentations;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
@@ -60,7 +60,6 @@ public final class VisFile {
      */
     public record Origin(String videoId, List<Integer> frames) {}
 
-    /** A kind of object. */
     public record Category(int id, String name) {
         /** Classes with the ids 1, 2 and so on. */
         public static List<Category> numbered(List<String> names) {
@@ -97,6 +96,7 @@ public final class VisFile {
     private final Map<Long, Video> videos = new LinkedHashMap<>();
     private final Map<Integer, Category> categories = new LinkedHashMap<>();
     private final List<Entry> annotations = new ArrayList<>();
+    private final Map<Long, List<Entry>> byVideo = new LinkedHashMap<>();
 
     /** Indices of the annotations that a person checked, and of those that have a class score. */
     private final BitSet checked = new BitSet();
@@ -111,11 +111,7 @@ public final class VisFile {
         this.results = results;
     }
 
-    /**
-     * Opens annotations.
-     *
-     * @throws FlowCutException of type BadInput with the JSON path when anything but the masks is malformed
-     */
+    /** @throws FlowCutException of type BadInput with the JSON path when anything but the masks is malformed */
     public static VisFile open(Path path) {
         VisFile opened = new VisFile(path, /* results= */ false);
         if (opened.scan()) {
@@ -127,7 +123,7 @@ public final class VisFile {
         if (!opened.annotations.isEmpty() && opened.categories.isEmpty()) {
             throw badInput(path, "has no categories");
         }
-        opened.requireKnown(opened, ANNOTATIONS);
+        opened.link(opened, ANNOTATIONS);
         return opened;
     }
 
@@ -144,7 +140,7 @@ public final class VisFile {
         if (!list) {
             opened.renumber(truth);
         }
-        opened.requireKnown(truth, list ? JsonFile.WHOLE : ANNOTATIONS);
+        opened.link(truth, list ? JsonFile.WHOLE : ANNOTATIONS);
         return opened;
     }
 
@@ -184,10 +180,8 @@ public final class VisFile {
             }
             List<Video> named = byName.getOrDefault(video.name(), List.of());
             if (named.size() != 1) {
-                throw badInput(
-                        file,
-                        place + "the ground truth has " + (named.isEmpty() ? "no video " : "several videos ")
-                                + video.name());
+                String found = named.isEmpty() ? "no video " : "several videos ";
+                throw badInput(file, place + "the ground truth has " + found + video.name());
             }
             return new Entry(
                     entry.index(),
@@ -301,7 +295,8 @@ public final class VisFile {
                 .orElse(0);
     }
 
-    private void requireKnown(VisFile truth, String section) {
+    /** Notes the annotations of each video, and refuses ids that the ground truth does not have. */
+    private void link(VisFile truth, String section) {
         for (Entry entry : annotations) {
             String path = section + "[" + entry.index() + "]";
             if (!truth.videos.containsKey(entry.videoId())) {
@@ -311,6 +306,7 @@ public final class VisFile {
                     && !(results && namedBy.isPresent() && entry.categoryId() == OTHER_CLASS)) {
                 throw badInput(file, path + ".category_id: no category has the id " + entry.categoryId());
             }
+            byVideo.computeIfAbsent(entry.videoId(), none -> new ArrayList<>()).add(entry);
         }
     }
 
@@ -347,8 +343,11 @@ public final class VisFile {
 
     /** Annotations or results by video, in the order of the file. */
     public Map<Long, List<Entry>> byVideo() {
-        return annotations.stream()
-                .collect(Collectors.groupingBy(Entry::videoId, LinkedHashMap::new, Collectors.toList()));
+        return byVideo;
+    }
+
+    public List<Entry> annotationsOf(Video video) {
+        return byVideo.getOrDefault(video.id(), List.of());
     }
 
     /**
@@ -369,7 +368,7 @@ public final class VisFile {
         if (frames.size() != video.length()) {
             throw masks.problem(frames.size() + " masks, but the video has " + video.length() + " frames");
         }
-        return ComputedList.of(frames, mask -> Segmentations.read(mask, video.width(), video.height()));
+        return ComputedList.of(frames, mask -> mask.mask(video.width(), video.height()));
     }
 
     /** Reads the names of the frames of a video, relative to the folder of all videos. */
@@ -394,13 +393,11 @@ public final class VisFile {
             return Optional.empty();
         }
         JsonPlace frames = element.get("frames");
-        List<Integer> indices = frames.elements().stream()
-                .map(frame -> (int) frame.whole(0, Integer.MAX_VALUE))
-                .toList();
+        List<Integer> indices = Ints.asList(frames.naturals());
         if (indices.size() != video.length()) {
             throw frames.problem(indices.size() + " frames, but the length is " + video.length());
         }
-        return Optional.of(new Origin(source.text(), indices));
+        return Optional.of(new Origin(source.text(), List.copyOf(indices)));
     }
 
     @Override

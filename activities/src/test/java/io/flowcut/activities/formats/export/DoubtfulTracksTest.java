@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +35,8 @@ class DoubtfulTracksTest {
         }
 
         @Override
-        public void tracks(LabelledVideo video, Consumer<LabelledTrack> consumer) {
-            tracks.forEach(consumer);
+        public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
+            return tracks;
         }
     }
 
