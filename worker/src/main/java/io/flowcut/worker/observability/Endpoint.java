@@ -5,20 +5,26 @@ import com.sun.net.httpserver.HttpServer;
 import com.uber.m3.tally.RootScopeBuilder;
 import com.uber.m3.tally.Scope;
 import com.uber.m3.tally.ScopeCloseException;
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.workflows.error.FlowCutException;
-import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.temporal.common.reporter.MicrometerClientStatsReporter;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.bytedeco.javacpp.Pointer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,49 +40,62 @@ final class Endpoint implements AutoCloseable {
 
     final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     final StepMetrics steps = new StepMetrics(registry);
-    final StoreMetrics store = new StoreMetrics(registry);
-    private final ProcessMetrics process = new ProcessMetrics(registry);
     final Readiness readiness = new Readiness();
     final Scope scope;
-    private final HttpServer server;
+    final HttpServer server;
+    private final JvmGcMetrics collections = new JvmGcMetrics();
     private final ExecutorService threads = Executors.newFixedThreadPool(2, Daemons.named("flowcut-metrics"));
 
-    Endpoint(MetricsConfig config, Duration reportEvery, Duration checkEvery) {
+    /** @param interval between the SDK's reports of its metrics, and between checks of readiness */
+    Endpoint(MetricsConfig config, Duration interval) {
+        showProcess();
         server = listen(config);
-        GpuMetrics.bind(registry, GpuMetrics::read);
-        Gauge.builder(Metric.READY.meterName(), () -> readiness.troubles().isEmpty() ? 1 : 0)
-                .register(registry);
-        scope = new RootScopeBuilder()
-                .reporter(new MicrometerClientStatsReporter(registry))
-                .reportEvery(com.uber.m3.util.Duration.ofMillis((double) reportEvery.toMillis()));
-        readiness.start(checkEvery);
-    }
-
-    /** @throws FlowCutException of type Config when it cannot listen there */
-    private HttpServer listen(MetricsConfig config) {
-        InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
-        if (address.isUnresolved()) {
-            throw FlowCutException.config(
-                    "metrics.address: " + config.address() + " is not an address of this machine");
-        }
-        HttpServer opened;
-        try {
-            opened = HttpServer.create(address, 0);
-        } catch (IOException e) {
-            throw FlowCutException.config(
-                    "metrics.port: cannot listen on " + config.address() + ":" + config.port() + ": " + e.getMessage(),
-                    e);
-        }
-        opened.createContext("/metrics", exchange -> answer(exchange, 200, METRICS, registry.scrape()));
-        opened.createContext("/healthz", exchange -> answer(exchange, 200, TEXT, "ok\n"));
-        opened.createContext("/readyz", exchange -> {
+        server.createContext("/metrics", exchange -> answer(exchange, 200, METRICS, registry.scrape()));
+        server.createContext("/healthz", exchange -> answer(exchange, 200, TEXT, "ok\n"));
+        server.createContext("/readyz", exchange -> {
             List<String> lines = readiness.troubles();
             String text = lines.isEmpty() ? "ready" : String.join("\n", lines);
             answer(exchange, lines.isEmpty() ? 200 : 503, TEXT, text + "\n");
         });
-        opened.setExecutor(threads);
-        opened.start();
-        return opened;
+        server.setExecutor(threads);
+        server.start();
+        GpuMetrics.bind(registry, GpuMetrics::read);
+        Metric.READY.gauge(registry, () -> readiness.troubles().isEmpty() ? 1 : 0);
+        scope = new RootScopeBuilder()
+                .reporter(new MicrometerClientStatsReporter(registry))
+                .reportEvery(com.uber.m3.util.Duration.ofMillis((double) interval.toMillis()));
+        readiness.start(interval);
+    }
+
+    private void showProcess() {
+        // Pointer needs the native libraries, and is asked on a thread of its own.
+        NativeLibraries.load();
+        List.of(new JvmMemoryMetrics(), new JvmThreadMetrics(), new ProcessorMetrics(), collections)
+                .forEach(metrics -> metrics.bindTo(registry));
+        Runtime runtime = Runtime.getRuntime();
+        Metric.MEMORY.gauge(registry, Pointer::physicalBytes, "kind", "resident");
+        Metric.MEMORY.gauge(registry, Pointer::totalBytes, "kind", "native");
+        Metric.MEMORY.gauge(registry, () -> runtime.totalMemory() - runtime.freeMemory(), "kind", "heap");
+        Metric.MEMORY_LIMIT.gauge(registry, runtime::maxMemory, "kind", "heap");
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system) {
+            // In a container that is the container's limit.
+            Metric.MEMORY_LIMIT.gauge(registry, system::getTotalMemorySize, "kind", "machine");
+        }
+    }
+
+    /** @throws FlowCutException of type Config when it cannot listen there */
+    private static HttpServer listen(MetricsConfig config) {
+        String host = config.address();
+        InetSocketAddress address = new InetSocketAddress(host, config.port());
+        if (address.isUnresolved()) {
+            throw FlowCutException.config("metrics.address: " + host + " is not an address of this machine");
+        }
+        try {
+            return HttpServer.create(address, 0);
+        } catch (IOException e) {
+            throw FlowCutException.config(
+                    "metrics.port: cannot listen on " + host + ":" + config.port() + ": " + e.getMessage(), e);
+        }
     }
 
     private static void answer(HttpExchange exchange, int status, String type, String text) throws IOException {
@@ -93,11 +112,6 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** The port, also where the system chose it. */
-    int port() {
-        return server.getAddress().getPort();
-    }
-
     @Override
     public void close() {
         server.stop(0);
@@ -108,7 +122,7 @@ final class Endpoint implements AutoCloseable {
         } catch (ScopeCloseException e) {
             log.warn("the last metrics were not reported: {}", e.getMessage());
         }
-        process.close();
+        collections.close();
         registry.close();
     }
 }

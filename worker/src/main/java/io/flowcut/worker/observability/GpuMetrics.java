@@ -1,14 +1,12 @@
 package io.flowcut.worker.observability;
 
 import com.google.common.base.Suppliers;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import org.apache.commons.lang3.math.NumberUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +16,8 @@ import org.slf4j.LoggerFactory;
  * be loaded for it. A machine without it shows no such metrics.
  */
 final class GpuMetrics {
-    /** What is asked of nvidia-smi; a line for each GPU: its index, MiB used, MiB in all, per cent of load. */
-    static final List<String> QUERY = List.of(
-            "nvidia-smi",
-            "--query-gpu=index,memory.used,memory.total,utilization.gpu",
-            "--format=csv,noheader,nounits");
+    /** A line for each GPU: its index, MiB used, MiB in all, per cent of load. */
+    private static final String QUERY = "--query-gpu=index,memory.used,memory.total,utilization.gpu";
 
     private static final Logger log = LoggerFactory.getLogger(GpuMetrics.class);
     private static final long KEPT_SECONDS = 5;
@@ -33,33 +28,22 @@ final class GpuMetrics {
 
     private GpuMetrics() {}
 
-    /** Shows the GPUs that a reader finds, if there are any. */
     static void bind(MeterRegistry registry, Supplier<List<Gpu>> reader) {
         Supplier<List<Gpu>> recent = Suppliers.memoizeWithExpiration(reader::get, KEPT_SECONDS, TimeUnit.SECONDS)::get;
         for (Gpu gpu : recent.get()) {
-            gauge(Metric.GPU_MEMORY, recent, gpu, Gpu::usedBytes)
-                    .tag("kind", "used")
-                    .register(registry);
-            gauge(Metric.GPU_MEMORY, recent, gpu, Gpu::totalBytes)
-                    .tag("kind", "total")
-                    .register(registry);
-            gauge(Metric.GPU_UTILISATION, recent, gpu, Gpu::utilisation).register(registry);
+            Supplier<Gpu> now = () -> recent.get().stream()
+                    .filter(one -> one.index().equals(gpu.index()))
+                    .findFirst()
+                    .orElse(new Gpu(gpu.index(), Double.NaN, Double.NaN, Double.NaN));
+            Metric.GPU_MEMORY.gauge(registry, () -> now.get().usedBytes(), "gpu", gpu.index(), "kind", "used");
+            Metric.GPU_MEMORY.gauge(registry, () -> now.get().totalBytes(), "gpu", gpu.index(), "kind", "total");
+            Metric.GPU_UTILISATION.gauge(registry, () -> now.get().utilisation(), "gpu", gpu.index());
         }
-    }
-
-    private static Gauge.Builder<?> gauge(
-            Metric metric, Supplier<List<Gpu>> all, Gpu gpu, ToDoubleFunction<Gpu> value) {
-        Supplier<Number> now = () -> all.get().stream()
-                .filter(one -> one.index().equals(gpu.index()))
-                .mapToDouble(value)
-                .findFirst()
-                .orElse(Double.NaN);
-        return Gauge.builder(metric.meterName(), now).tag("gpu", gpu.index());
     }
 
     static List<Gpu> read() {
         try {
-            Process process = new ProcessBuilder(QUERY)
+            Process process = new ProcessBuilder("nvidia-smi", QUERY, "--format=csv,noheader,nounits")
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             if (!process.waitFor(5, TimeUnit.SECONDS)) {

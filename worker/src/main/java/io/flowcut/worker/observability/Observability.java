@@ -7,17 +7,15 @@ import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.MetricsConfig;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.common.interceptors.WorkerInterceptor;
-import io.temporal.common.interceptors.WorkflowClientInterceptor;
 import io.temporal.serviceclient.WorkflowServiceStubsOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Supplier;
-import org.apache.commons.lang3.ArrayUtils;
 
 /**
  * Metrics, health and traces of one process. Metrics and health are served over HTTP when {@code metrics.port} is set;
@@ -28,36 +26,31 @@ import org.apache.commons.lang3.ArrayUtils;
  * interceptors to the workers, say what readiness depends on, and close it last.
  */
 public final class Observability implements AutoCloseable {
-    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /** A key that no step has: the question alone counts. */
     private static final String PROBE = "0".repeat(64);
 
-    private static final long MIB = 1L << 20;
     /** MiB that must be free on the disks of a worker that is ready. */
     private static final long MIN_FREE_DISK = 512;
 
     private final Optional<Endpoint> endpoint;
     private final Optional<Tracing> tracing;
 
-    /** Shows nothing. */
     public static Observability off() {
         return start(MetricsConfig.DEFAULT, Map.of());
     }
 
     /**
-     * Sets up what the configuration and the variables ask for.
+     * Sets up what the configuration and the OTEL_* variables ask for.
      *
-     * @param environment environment variables of the process, of which those that begin with OTEL_ are looked at
      * @throws io.flowcut.workflows.error.FlowCutException of type Config when the port cannot be listened on, or an
      *     OTEL_* variable is not understood
      */
     public static Observability start(MetricsConfig config, Map<String, String> environment) {
-        return new Observability(config, environment, REPORT_INTERVAL, CHECK_INTERVAL);
+        return new Observability(config, environment, Duration.ofSeconds(5));
     }
 
-    Observability(MetricsConfig config, Map<String, String> environment, Duration reportEvery, Duration checkEvery) {
-        endpoint = config.port() == 0 ? Optional.empty() : Optional.of(new Endpoint(config, reportEvery, checkEvery));
+    Observability(MetricsConfig config, Map<String, String> environment, Duration interval) {
+        endpoint = config.port() == 0 ? Optional.empty() : Optional.of(new Endpoint(config, interval));
         try {
             tracing = Tracing.start(environment);
         } catch (RuntimeException e) {
@@ -74,8 +67,7 @@ public final class Observability implements AutoCloseable {
 
     /** Lets the client begin traces; call it after the options' own interceptors were set. */
     public WorkflowClientOptions.Builder configure(WorkflowClientOptions.Builder options) {
-        tracing.ifPresent(on -> options.setInterceptors(ArrayUtils.<WorkflowClientInterceptor>addAll(
-                options.build().getInterceptors(), on.clientInterceptor())));
+        tracing.ifPresent(on -> on.configure(options));
         return options;
     }
 
@@ -87,27 +79,28 @@ public final class Observability implements AutoCloseable {
         return ours;
     }
 
-    /**
-     * Makes readiness depend on a check.
-     *
-     * @param name what is checked, one word
-     * @param check says what is wrong, or throws; runs on a thread of its own every few seconds
-     */
+    /** Makes readiness depend on a check, which says what is wrong or throws. It runs on a thread of its own every few seconds. */
     public void require(String name, Supplier<Optional<String>> check) {
         endpoint.ifPresent(on -> on.readiness.add(name, check));
     }
 
     /** Makes readiness depend on the room on the disk of this folder, and shows it. */
     void requireDisk(Path folder, long leastMebibytes) {
-        endpoint.ifPresent(on -> {
-            ProcessMetrics.disk(on.registry, folder);
-            on.readiness.add("disk " + folder, () -> {
-                long free = ProcessMetrics.free(folder) / MIB;
-                return free >= leastMebibytes
-                        ? Optional.empty()
-                        : Optional.of(free + " MiB free; a worker needs " + leastMebibytes);
-            });
+        endpoint.ifPresent(on -> Metric.DISK_FREE.gauge(on.registry, () -> free(folder), "path", folder.toString()));
+        require("disk " + folder, () -> {
+            long free = free(folder) >> 20;
+            String trouble = free + " MiB free; a worker needs " + leastMebibytes;
+            return free >= leastMebibytes ? Optional.empty() : Optional.of(trouble);
         });
+    }
+
+    /** Bytes that may still be written to the disk that a folder is on, or will be on; 0 when the disk does not answer. */
+    private static long free(Path folder) {
+        Path existing = folder.toAbsolutePath();
+        while (existing.getParent() != null && !Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        return existing.toFile().getUsableSpace();
     }
 
     /** From now on the process is not ready: it stops. */
@@ -117,7 +110,7 @@ public final class Observability implements AutoCloseable {
 
     /** Counts what goes in and out of storage. */
     public StorageListener storage() {
-        return endpoint.<StorageListener>map(on -> on.store).orElse(StorageListener.NONE);
+        return endpoint.<StorageListener>map(on -> on.steps).orElse(StorageListener.NONE);
     }
 
     /** Makes readiness depend on an answer of the store, and on the room where it writes on this machine. */
@@ -129,8 +122,8 @@ public final class Observability implements AutoCloseable {
         });
     }
 
-    public OptionalInt port() {
-        return endpoint.map(on -> OptionalInt.of(on.port())).orElse(OptionalInt.empty());
+    Optional<Integer> port() {
+        return endpoint.map(on -> on.server.getAddress().getPort());
     }
 
     /** Sends the traces that are not sent yet, and stops listening. */

@@ -3,9 +3,7 @@ package io.flowcut.worker.observability;
 import io.flowcut.activities.base.step.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -24,15 +22,13 @@ final class Readiness implements AutoCloseable {
     /** While something is wrong, as at the start, the checks run more often. */
     private static final Duration SOON = Duration.ofMillis(500);
 
-    private record Named(String name, Supplier<Optional<String>> check) {}
+    /** The troubles that a round of checks found, a line each, and when it ended, in nanoseconds. */
+    private record Round(List<String> troubles, long nanos) {}
 
-    /** The troubles by the name of their check, and when the round ended, in nanoseconds. */
-    private record Round(Map<String, String> troubles, long nanos) {}
-
-    private final List<Named> checks = new CopyOnWriteArrayList<>();
+    private final List<Supplier<Optional<String>>> checks = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("flowcut-readiness"));
-    private volatile Round last = new Round(Map.of("start", "the first checks have not ended"), System.nanoTime());
+    private volatile Round last = new Round(List.of("start: the first checks have not ended"), System.nanoTime());
     private volatile boolean draining;
 
     void start(Duration every) {
@@ -41,30 +37,24 @@ final class Readiness implements AutoCloseable {
 
     /** Runs the checks, and again after a while until the timer is shut down. */
     private void rounds(Duration every) {
-        round();
-        Duration pause = last.troubles().isEmpty() || every.compareTo(SOON) < 0 ? every : SOON;
+        List<String> troubles = new ArrayList<>();
+        if (checks.isEmpty()) {
+            troubles.add("start: nothing is there to be checked yet");
+        }
+        checks.forEach(check -> check.get().ifPresent(troubles::add));
+        last = new Round(troubles, System.nanoTime());
+        Duration pause = troubles.isEmpty() || every.compareTo(SOON) < 0 ? every : SOON;
         if (!timer.isShutdown()) {
             var unused = timer.schedule(() -> rounds(every), pause.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     void add(String name, Supplier<Optional<String>> check) {
-        checks.add(new Named(name, check));
+        checks.add(() -> trouble(check).map(text -> name + ": " + text));
     }
 
     void drain() {
         draining = true;
-    }
-
-    private void round() {
-        Map<String, String> troubles = new LinkedHashMap<>();
-        if (checks.isEmpty()) {
-            troubles.put("start", "nothing is there to be checked yet");
-        }
-        for (Named named : checks) {
-            trouble(named.check()).ifPresent(text -> troubles.put(named.name(), text));
-        }
-        last = new Round(troubles, System.nanoTime());
     }
 
     private static Optional<String> trouble(Supplier<Optional<String>> check) {
@@ -83,7 +73,7 @@ final class Readiness implements AutoCloseable {
         if (draining) {
             lines.add("draining: the worker stops");
         }
-        round.troubles().forEach((name, text) -> lines.add(name + ": " + text));
+        lines.addAll(round.troubles());
         if (System.nanoTime() - round.nanos() > STALE.toNanos()) {
             lines.add("checks: none ended for " + STALE.toSeconds() + " s");
         }

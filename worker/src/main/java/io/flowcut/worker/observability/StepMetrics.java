@@ -1,6 +1,7 @@
 package io.flowcut.worker.observability;
 
 import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.RetryPolicy;
@@ -18,28 +19,48 @@ import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityO
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the activities of this process did. It sees every activity of a worker pass, so that the activities themselves
- * need not know of metrics.
+ * What the activities of this process did, and what they read and wrote. It sees every activity of a worker pass, so that the
+ * activities themselves need not know of metrics.
  */
-final class StepMetrics extends AroundActivities {
+final class StepMetrics extends AroundActivities implements StorageListener {
     private final MeterRegistry registry;
-    private final AtomicInteger inWork = new AtomicInteger();
+    final AtomicInteger inWork = new AtomicInteger();
 
     StepMetrics(MeterRegistry registry) {
         this.registry = registry;
-        registry.gauge(Metric.ACTIVITIES_IN_WORK.meterName(), inWork);
+        registry.gauge(Metric.ACTIVITIES_IN_WORK.meterName, inWork);
+        // So that they are shown from 0 on.
+        List.of(Quantity.values()).forEach(quantity -> count(quantity, 0));
+    }
+
+    @Override
+    public void count(Quantity quantity, long amount) {
+        switch (quantity) {
+            case CACHE_HITS -> add(Metric.CACHE, amount, "result", "hit");
+            case CACHE_MISSES -> add(Metric.CACHE, amount, "result", "miss");
+            case BYTES_EVICTED -> add(Metric.CACHE_EVICTED, amount);
+            case ARTIFACTS_READ -> add(Metric.ARTIFACTS, amount, "direction", "read");
+            case BYTES_READ -> add(Metric.ARTIFACT_BYTES, amount, "direction", "read");
+            case ARTIFACTS_WRITTEN -> add(Metric.ARTIFACTS, amount, "direction", "written");
+            case BYTES_WRITTEN -> add(Metric.ARTIFACT_BYTES, amount, "direction", "written");
+            case BYTES_DOWNLOADED -> add(Metric.S3_BYTES, amount, "direction", "downloaded");
+            case BYTES_UPLOADED -> add(Metric.S3_BYTES, amount, "direction", "uploaded");
+            case RETRIES -> add(Metric.S3_RETRIES, amount);
+            case CORRUPTED -> add(Metric.CORRUPTED, amount);
+        }
     }
 
     @Override
     protected ActivityOutput around(
             ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
         long start = System.nanoTime();
-        begun();
+        inWork.incrementAndGet();
         Throwable thrown = null;
         try {
             ActivityOutput output = activity.get();
@@ -53,29 +74,16 @@ final class StepMetrics extends AroundActivities {
         }
     }
 
-    void begun() {
-        inWork.incrementAndGet();
-    }
-
-    /**
-     * Counts an attempt at an activity.
-     *
-     * @param thrown what left the activity; null when it was done
-     */
+    /** Counts an attempt at an activity, which was done unless something was thrown. */
     void ended(String activity, @Nullable Throwable thrown, Duration duration) {
         inWork.decrementAndGet();
         String outcome = thrown == null ? "done" : outcome(thrown);
-        registry.timer(Metric.ACTIVITY_SECONDS.meterName(), "activity", activity, "outcome", outcome)
+        registry.timer(Metric.ACTIVITY_SECONDS.meterName, "activity", activity, "outcome", outcome)
                 .record(duration);
-        if (thrown != null && outcome.equals("failed")) {
-            String error = thrown.getClass().getSimpleName();
-            boolean again = true;
-            if (thrown instanceof ApplicationFailure failure) {
-                error = failure.getType();
-                again = !failure.isNonRetryable();
-            }
-            Metric metric = again ? Metric.RETRIES : Metric.FAILURES;
-            registry.counter(metric.meterName(), "error_type", error).increment();
+        if (outcome.equals("failed") && thrown instanceof ApplicationFailure failure) {
+            add(failure.isNonRetryable() ? Metric.FAILURES : Metric.RETRIES, 1, "error_type", failure.getType());
+        } else if (outcome.equals("failed") && thrown != null) {
+            add(Metric.RETRIES, 1, "error_type", thrown.getClass().getSimpleName());
         }
     }
 
@@ -114,14 +122,13 @@ final class StepMetrics extends AroundActivities {
     }
 
     private void stage(StepStats stats) {
-        frames(stats.step(), "computed", stats.computed());
-        frames(stats.step(), "reused", stats.reused());
-        registry.counter(Metric.STAGE_SECONDS.meterName(), "stage", stats.step())
-                .increment(Math.max(0, stats.seconds()));
+        add(Metric.FRAMES, stats.computed(), "stage", stats.step(), "source", "computed");
+        add(Metric.FRAMES, stats.reused(), "stage", stats.step(), "source", "reused");
+        add(Metric.STAGE_SECONDS, Math.max(0, stats.seconds()), "stage", stats.step());
     }
 
-    private void frames(String stage, String source, int frames) {
-        registry.counter(Metric.FRAMES.meterName(), "stage", stage, "source", source)
-                .increment(frames);
+    /** @param labels names and values in turn */
+    private void add(Metric metric, Number amount, String... labels) {
+        registry.counter(metric.meterName, labels).increment(amount.doubleValue());
     }
 }

@@ -3,6 +3,8 @@ package io.flowcut.worker.observability;
 import io.opentelemetry.opentracingshim.OpenTracingShim;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
+import io.temporal.client.WorkflowClientOptions;
+import io.temporal.common.interceptors.WorkflowClientInterceptor;
 import io.temporal.opentracing.OpenTracingClientInterceptor;
 import io.temporal.opentracing.OpenTracingOptions;
 import io.temporal.opentracing.OpenTracingWorkerInterceptor;
@@ -11,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.lang3.ArrayUtils;
+import org.apache.commons.lang3.StringUtils;
 
 /**
  * OpenTelemetry traces through workflows and activities, as the standard OTEL_* variables set them up. Where none of
@@ -33,9 +37,11 @@ final class Tracing implements AutoCloseable {
                 .build();
     }
 
-    /** Sets tracing up where the variables ask for it. */
+    /** Empty unless the variables ask for traces. */
     static Optional<Tracing> start(Map<String, String> environment) {
-        if (!wanted(environment)) {
+        if (Boolean.parseBoolean(environment.get("OTEL_SDK_DISABLED"))
+                || "none".equals(environment.get("OTEL_TRACES_EXPORTER"))
+                || WANTED.stream().map(environment::get).allMatch(StringUtils::isBlank)) {
             return Optional.empty();
         }
         Map<String, String> properties = new LinkedHashMap<>();
@@ -55,17 +61,9 @@ final class Tracing implements AutoCloseable {
                 .getOpenTelemetrySdk()));
     }
 
-    private static boolean wanted(Map<String, String> environment) {
-        if (Boolean.parseBoolean(environment.getOrDefault("OTEL_SDK_DISABLED", "false"))
-                || environment.getOrDefault("OTEL_TRACES_EXPORTER", "").equals("none")) {
-            return false;
-        }
-        return WANTED.stream()
-                .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
-    }
-
-    OpenTracingClientInterceptor clientInterceptor() {
-        return new OpenTracingClientInterceptor(options);
+    void configure(WorkflowClientOptions.Builder client) {
+        WorkflowClientInterceptor own = new OpenTracingClientInterceptor(options);
+        client.setInterceptors(ArrayUtils.addAll(client.build().getInterceptors(), own));
     }
 
     OpenTracingWorkerInterceptor workerInterceptor() {

@@ -8,7 +8,6 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,13 @@ final class ChartMetrics {
 
     private static final Pattern SERIES = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)})? \\S+");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
+
+    /** The labels of the metrics that a run without a GPU and without faults does not show. */
+    private static final Map<Metric, Set<String>> RARE = Map.of(
+            Metric.GPU_MEMORY, Set.of("gpu", "kind"),
+            Metric.GPU_UTILISATION, Set.of("gpu"),
+            Metric.RETRIES, Set.of("error_type"),
+            Metric.FRAMES_LOST, Set.of());
 
     private ChartMetrics() {}
 
@@ -65,8 +71,8 @@ final class ChartMetrics {
     /** Labels of a metric that appears when something happened that did not happen here: a retry, a GPU, an outage. */
     private static Optional<Set<String>> labelsWithoutCause(String name) {
         for (Metric metric : Metric.values()) {
-            if (metric.exposedName().equals(name) && isRare(metric)) {
-                return Optional.of(Set.of(metric.labels().split(", ")));
+            if (metric.exposedName.equals(name) && isRare(metric)) {
+                return Optional.of(RARE.get(metric));
             }
         }
         boolean temporal = Arrays.stream(MetricsType.class.getFields())
@@ -85,7 +91,6 @@ final class ChartMetrics {
 
     /** Whether only a machine with a GPU has it, or one where something went wrong. */
     static boolean isRare(Metric metric) {
-        return EnumSet.of(Metric.GPU_MEMORY, Metric.GPU_UTILISATION, Metric.RETRIES, Metric.FRAMES_LOST)
-                .contains(metric);
+        return RARE.containsKey(metric);
     }
 }

@@ -54,8 +54,7 @@ class ObservabilityTest {
     }
 
     private static Observability start() throws IOException {
-        return new Observability(
-                new MetricsConfig(freePort(), "127.0.0.1"), Map.of(), Duration.ofMillis(100), Duration.ofMillis(50));
+        return new Observability(new MetricsConfig(freePort(), "127.0.0.1"), Map.of(), Duration.ofMillis(50));
     }
 
     private static HttpResponse<String> get(Observability observability, String path)
@@ -92,7 +91,7 @@ class ObservabilityTest {
                     .body();
 
             for (Metric metric : Metric.values()) {
-                String pattern = "(?m)^" + metric.exposedName() + "(_count|_sum|_max)?[ {].*";
+                String pattern = "(?m)^" + metric.exposedName + "(_count|_sum|_max)?[ {].*";
                 if (!ChartMetrics.isRare(metric)) {
                     assertThat(text).containsPattern(pattern);
                 }
@@ -130,7 +129,7 @@ class ObservabilityTest {
     void theDocumentationListsEveryMetric() throws IOException {
         String page = Files.readString(Path.of("..", "docs", "operations.md"));
         for (Metric metric : Metric.values()) {
-            assertThat(page).contains("`" + metric.exposedName() + "`");
+            assertThat(page).contains("`" + metric.exposedName + "`");
         }
     }
 

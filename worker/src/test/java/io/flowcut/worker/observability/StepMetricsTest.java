@@ -18,7 +18,7 @@ class StepMetricsTest {
     private final StepMetrics metrics = new StepMetrics(registry);
 
     private void attempt(Throwable thrown) {
-        metrics.begun();
+        metrics.inWork.incrementAndGet();
         metrics.ended("EstimateFlow", thrown, Duration.ofSeconds(2));
     }
 
