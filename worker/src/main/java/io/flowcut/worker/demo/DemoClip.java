@@ -1,7 +1,9 @@
 package io.flowcut.worker.demo;
 
 import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.worker.demo.Shake.Similarity;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,15 +17,7 @@ import java.util.regex.Pattern;
  * same bytes on every machine.
  */
 public final class DemoClip {
-    /**
-     * What the demo clip is like. The same options always give the same clip.
-     *
-     * @param seed decides shapes, textures and motion
-     * @param frames number of frames, 1 to 10000
-     * @param objects number of objects, 1 to 20
-     * @param width width in pixels, 64 to 4096
-     * @param height height in pixels, 64 to 4096
-     */
+    /** @param seed decides shapes, textures and motion */
     public record Options(long seed, int frames, int objects, int width, int height) {
         private static final Pattern SIZE = Pattern.compile("(\\d{1,5})x(\\d{1,5})");
 
@@ -36,12 +30,7 @@ public final class DemoClip {
             check("height", height, 64, 4096);
         }
 
-        /**
-         * What users ask for.
-         *
-         * @param size {@code WxH} in pixels
-         * @throws IllegalArgumentException that says in one line what is not allowed
-         */
+        /** @throws IllegalArgumentException that says in one line what is not allowed */
         public static Options of(long seed, int frames, int objects, String size) {
             Matcher matcher = SIZE.matcher(size);
             if (!matcher.matches()) {
@@ -59,16 +48,14 @@ public final class DemoClip {
         }
     }
 
-    /**
-     * One frame of the demo clip with its truth.
-     *
-     * @param labels per pixel, rows from the top: 0 background, k the visible part of object k
-     */
+    /** @param labels per pixel, rows from the top: 0 background, k the visible part of object k */
     public record Frame(RgbImage image, byte[] labels) {
-        public Frame {
-            if (labels.length != image.width() * image.height()) {
-                throw new IllegalArgumentException("labels do not fit the image");
-            }
+        byte[] png() {
+            return ImageEncoder.png(image.buffered());
+        }
+
+        LabelMap truth() {
+            return new LabelMap(image.width(), image.height(), labels);
         }
     }
 
@@ -85,9 +72,8 @@ public final class DemoClip {
     private final Options options;
     private final Picture background;
     private final int margin;
-    private final List<MovingObject> objects;
     private final List<Picture> textures;
-    private final Shake shake;
+    private final Layout layout;
 
     /**
      * Makes a clip: of random layouts the first in which every object can be seen well most of the time, or after many
@@ -105,27 +91,16 @@ public final class DemoClip {
             Layout other = layout(random, painter, best.hidden());
             best = other.hidden() < best.hidden() ? other : best;
         }
-        objects = best.objects();
-        textures = objects.stream().map(MovingObject::texture).toList();
-        shake = best.shake();
+        layout = best;
+        textures =
+                best.objects().stream().map(object -> object.sketch().paint()).toList();
     }
 
-    /**
-     * Objects, their paths and the camera's.
-     *
-     * @param hidden share of the frames in which the object that is hidden most is hidden
-     */
+    /** @param hidden share of the frames in which the object that is hidden most is hidden */
     private record Layout(List<MovingObject> objects, Shake shake, double hidden) {}
 
-    /** @param best share of hidden frames at which counting may stop */
+    /** Objects that come from well separated sides and pass near a common point at different times, and a camera. */
     private Layout layout(SeededRandom random, TexturePainter painter, double best) {
-        List<MovingObject> made = objects(random, painter);
-        Shake motion = Shake.random(random, options);
-        return new Layout(made, motion, hidden(made, motion, best));
-    }
-
-    /** Objects that come from well separated sides and pass near a common point at different times. */
-    private List<MovingObject> objects(SeededRandom random, TexturePainter painter) {
         double meetX = options.width() * (0.5 + random.uniform(-0.12, 0.12));
         double meetY = options.height() * (0.5 + random.uniform(-0.12, 0.12));
         double firstAngle = random.uniform(0, 2 * Math.PI);
@@ -134,7 +109,8 @@ public final class DemoClip {
             double from = firstAngle + 2 * Math.PI * k / options.objects() + random.uniform(-0.4, 0.4);
             made.add(MovingObject.random(random, painter, options, from, meetX, meetY));
         }
-        return made;
+        Shake motion = Shake.random(random, options);
+        return new Layout(made, motion, hidden(made, motion, best));
     }
 
     /** Share of the frames in which the most hidden object is hidden; counting stops at {@code best}. */
@@ -155,7 +131,8 @@ public final class DemoClip {
                 visible[label]++;
             }
             for (int k = 0; k < whole.length; k++) {
-                double full = Math.max(whole[k], 0.5 * candidates.get(k).area());
+                Outline outline = candidates.get(k).outline();
+                double full = Math.max(whole[k], 0.5 * outline.area());
                 hidden[k] += visible[k + 1] < SEEN * full ? 1 : 0;
                 share = Math.max(share, (double) hidden[k] / options.frames());
             }
@@ -171,31 +148,31 @@ public final class DemoClip {
     public Frame frame(int t) {
         int width = options.width();
         int height = options.height();
-        Similarity camera = shake.camera(t);
+        Similarity camera = layout.shake().camera(t);
         Similarity toWorld = camera.inverse();
         Picture picture = new Picture(width, height);
         float[] colour = new float[3];
         for (int y = 0; y < height; y++) {
             for (int x = 0; x < width; x++) {
                 background.sample(toWorld.x(x, y) + margin, toWorld.y(x, y) + margin, colour);
-                System.arraycopy(colour, 0, picture.values, 3 * (y * width + x), 3);
+                System.arraycopy(colour, 0, picture.values(), 3 * (y * width + x), 3);
             }
         }
         byte[] labels = new byte[width * height];
-        for (int k = 0; k < objects.size(); k++) {
-            objects.get(k).draw(t, camera, textures.get(k), picture, labels, (byte) (k + 1));
+        for (int k = 0; k < textures.size(); k++) {
+            layout.objects().get(k).draw(t, camera, textures.get(k), picture, labels, (byte) (k + 1));
         }
         return new Frame(develop(picture, t), labels);
     }
 
     /** Blurs a little, adds sensor noise and rounds. */
     private RgbImage develop(Picture picture, int t) {
-        int width = picture.width;
-        int height = picture.height;
+        int width = picture.width();
+        int height = picture.height();
         float side = (float) StrictMath.exp(-0.5 / (LENS_BLUR * LENS_BLUR));
         float centre = 1 / (1 + 2 * side);
         side *= centre;
-        float[] source = picture.values;
+        float[] source = picture.values();
         float[] across = new float[source.length];
         for (int y = 0; y < height; y++) {
             for (int x = 0; x < width; x++) {

@@ -1,7 +1,5 @@
 package io.flowcut.worker.demo;
 
-import io.flowcut.activities.image.ImageEncoder;
-import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.video.FrameSource;
@@ -26,9 +24,8 @@ public record DemoClipFolder(Path folder) {
         for (int t = 0; t < clip.options().frames(); t++) {
             DemoClip.Frame frame = clip.frame(t);
             String name = FrameSource.numbered(t) + ".png";
-            output.write("frames/" + name, ImageEncoder.png(frame.image().buffered()));
-            LabelMap truth = new LabelMap(clip.options().width(), clip.options().height(), frame.labels());
-            output.write("masks/" + name, PalettePng.encode(truth));
+            output.write("frames/" + name, frame.png());
+            output.write("masks/" + name, PalettePng.encode(frame.truth()));
         }
     }
 }

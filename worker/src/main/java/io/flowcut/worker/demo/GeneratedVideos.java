@@ -3,22 +3,30 @@ package io.flowcut.worker.demo;
 import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.activities.track.SegmentBuilder;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -35,10 +43,7 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
      * Many clips. No two seeds share a clip, and clip k of seed s is that of {@code flowcut demo --seed}
      * {@code s * 100000 + k}.
      *
-     * @param seed decides all of them, 0 to 1,000,000,000
-     * @param clips how many, 1 to 100,000
-     * @param fewest fewest objects in a clip, from 1
-     * @param most most objects in a clip, at most 20
+     * @param fewest objects in a clip, which has {@code most} at most
      * @param like length and size of each
      */
     public record Clips(long seed, int clips, int fewest, int most, DemoClip.Options like) {
@@ -58,26 +63,17 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
             int objects = fewest + new SeededRandom(~clipSeed).integer(most - fewest + 1);
             return new DemoClip.Options(clipSeed, like.frames(), objects, like.width(), like.height());
         }
-
-        /** Video id of clip {@code k}: it names seed and number, so that outputs of several seeds can be put together. */
-        String id(int k) {
-            return String.format(Locale.ROOT, "seed%d-%05d", seed, k);
-        }
     }
 
-    /**
-     * Writes all clips, several at a time.
-     *
-     * @param finished told how many are done, from several threads
-     * @return their results, in order
-     * @throws FlowCutException of type Storage when they cannot be written
-     */
+    /** Writes all clips, several at a time, and returns their results in order. {@code finished} is told how many are done. */
     public List<VideoResult> write(Clips clips, IntConsumer finished) {
         AtomicInteger done = new AtomicInteger();
         return IntStream.range(0, clips.clips())
                 .parallel()
                 .mapToObj(number -> {
-                    VideoResult result = write(clips.id(number), new DemoClip(clips.clip(number)));
+                    // The id names the seed, so that outputs of several seeds can be put together.
+                    String id = String.format(Locale.ROOT, "seed%d-%05d", clips.seed(), number);
+                    VideoResult result = write(id, new DemoClip(clips.clip(number)));
                     finished.accept(done.incrementAndGet());
                     return result;
                 })
@@ -87,27 +83,33 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
     private VideoResult write(String id, DemoClip clip) {
         long start = System.nanoTime();
         Path folder = frames.resolve(id);
+        SortedMap<Integer, List<TrackMask>> objects = new TreeMap<>();
         try (JsonLines segments = new JsonLines(storage.artifacts())) {
-            ClipTruth truth = new ClipTruth(clip.options(), matching, segments::write);
+            SegmentBuilder builder = new SegmentBuilder(matching, segments::write);
             for (int t = 0; t < clip.options().frames(); t++) {
                 DemoClip.Frame frame = clip.frame(t);
-                OutputFolder.of(folder)
-                        .write(
-                                FrameSource.numbered(t) + ".png",
-                                ImageEncoder.png(frame.image().buffered()));
-                truth.add(frame.labels());
+                OutputFolder.of(folder).write(FrameSource.numbered(t) + ".png", frame.png());
+                LabelMap truth = frame.truth();
+                List<FrameObject> inFrame = new ArrayList<>();
+                for (Map.Entry<Integer, Rle> object : truth.objects().entrySet()) {
+                    List<TrackMask> masks = objects.computeIfAbsent(object.getKey(), label -> new ArrayList<>());
+                    masks.add(new TrackMask(t, object.getValue(), 1));
+                    inFrame.add(new FrameObject(object.getValue(), 1));
+                }
+                builder.add(new FrameObjects(t, truth.width(), truth.height(), inFrame));
             }
+            List<Track> tracks = new ArrayList<>();
+            objects.forEach((label, masks) -> tracks.add(new Track(label, 1, masks)));
             VideoInfo info = new VideoProber(storage)
                     .probe(new VideoSource(id, folder.toUri().toString(), Optional.empty()));
-            VideoTracks tracks = truth.tracks(id);
             double seconds = (System.nanoTime() - start) * 1e-9;
             return new VideoResult(
                     info,
                     storage.artifacts().put("application/json", new byte[] {'[', ']'}),
-                    JsonLines.store(storage.artifacts(), tracks.tracks()),
+                    JsonLines.store(storage.artifacts(), tracks),
                     segments.commit(),
-                    truth.masks(),
-                    tracks.tracks().size(),
+                    objects.values().stream().mapToInt(List::size).sum(),
+                    tracks.size(),
                     segments.count(),
                     List.of(new StepStats("generate", info.frames(), 0, seconds)),
                     List.of(0),

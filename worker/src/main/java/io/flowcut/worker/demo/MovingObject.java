@@ -1,6 +1,7 @@
 package io.flowcut.worker.demo;
 
 import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.worker.demo.DemoClip.Options;
 import io.flowcut.worker.demo.Shake.Similarity;
 
 /** One object of the demo clip: its shape, its texture and its path through the world. */
@@ -11,12 +12,7 @@ record MovingObject(
      * where it may occlude others.
      */
     static MovingObject random(
-            SeededRandom random,
-            TexturePainter painter,
-            DemoClip.Options options,
-            double from,
-            double meetX,
-            double meetY) {
+            SeededRandom random, TexturePainter painter, Options options, double from, double meetX, double meetY) {
         int width = options.width();
         int height = options.height();
         int frames = options.frames();
@@ -55,29 +51,20 @@ record MovingObject(
         return low + (folded > span ? 2 * span - folded : folded);
     }
 
-    /** Paints the texture. This is slow, and most objects that are made are in no clip. */
-    Picture texture() {
-        return sketch.paint();
-    }
-
-    /**
-     * Draws the object over what is there; a pixel belongs to it when its centre lies inside the outline.
-     *
-     * @param painted its texture
-     */
+    /** Draws the object with its painted texture; a pixel belongs to it when its centre lies inside the outline. */
     void draw(int t, Similarity camera, Picture painted, Picture image, byte[] labels, byte label) {
-        double centre = (painted.width - 1) / 2.0;
+        double centre = (painted.width() - 1) / 2.0;
         float[] colour = new float[3];
         Similarity placed = placed(t, camera);
         double scale = placed.scale();
-        visit(placed, image.width, image.height, (x, y, objectX, objectY) -> {
+        visit(placed, image.width(), image.height(), (x, y, objectX, objectY) -> {
             double coverage = 0.5 - outline.signedDistance(objectX, objectY) * scale;
             if (coverage > 0) {
                 painted.sample(objectX + centre, objectY + centre, colour);
                 image.blend(x, y, Math.min(1, coverage), colour);
             }
             if (coverage > 0.5) {
-                labels[y * image.width + x] = label;
+                labels[y * image.width() + x] = label;
             }
         });
     }
@@ -92,11 +79,6 @@ record MovingObject(
             }
         });
         return marked[0];
-    }
-
-    /** Pixels of the whole object at its first size. */
-    double area() {
-        return outline.area();
     }
 
     /** A pixel of the image that the object may touch, and its place in the object. */

@@ -4,16 +4,8 @@ import io.flowcut.activities.base.random.SeededRandom;
 import java.util.Arrays;
 
 /** A closed polygon about the origin: the shape of a demo object. */
-final class Outline {
+record Outline(double[] x, double[] y) {
     private static final int CURVE_POINTS = 96;
-
-    private final double[] x;
-    private final double[] y;
-
-    private Outline(double[] x, double[] y) {
-        this.x = x;
-        this.y = y;
-    }
 
     /** An ellipse, a polygon, a star or a blob of the given area in square pixels. */
     static Outline random(SeededRandom random, double area) {
@@ -23,17 +15,18 @@ final class Outline {
             case 2 -> star(random);
             default -> blob(random);
         };
-        return outline.scaledTo(area);
+        double scale = Math.sqrt(area / outline.area());
+        Arrays.setAll(outline.x, i -> outline.x[i] * scale);
+        Arrays.setAll(outline.y, i -> outline.y[i] * scale);
+        return outline;
     }
 
     private static Outline ellipse(double aspect) {
         double[] radii = new double[CURVE_POINTS];
         Arrays.fill(radii, 1);
         Outline circle = polar(radii, new double[CURVE_POINTS]);
-        for (int i = 0; i < CURVE_POINTS; i++) {
-            circle.x[i] *= Math.sqrt(aspect);
-            circle.y[i] /= Math.sqrt(aspect);
-        }
+        Arrays.setAll(circle.x, i -> circle.x[i] * Math.sqrt(aspect));
+        Arrays.setAll(circle.y, i -> circle.y[i] / Math.sqrt(aspect));
         return circle;
     }
 
@@ -52,9 +45,7 @@ final class Outline {
         int points = 5 + random.integer(3);
         double inner = random.uniform(0.5, 0.7);
         double[] radii = new double[2 * points];
-        for (int i = 0; i < radii.length; i++) {
-            radii[i] = i % 2 == 0 ? 1 : inner;
-        }
+        Arrays.setAll(radii, i -> i % 2 == 0 ? 1 : inner);
         return polar(radii, new double[radii.length]);
     }
 
@@ -82,15 +73,6 @@ final class Outline {
             y[i] = radii[i] * StrictMath.sin(angle);
         }
         return new Outline(x, y);
-    }
-
-    private Outline scaledTo(double wanted) {
-        double scale = Math.sqrt(wanted / area());
-        for (int i = 0; i < x.length; i++) {
-            x[i] *= scale;
-            y[i] *= scale;
-        }
-        return this;
     }
 
     /** Area in square pixels. */

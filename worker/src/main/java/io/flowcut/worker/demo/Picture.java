@@ -1,16 +1,9 @@
 package io.flowcut.worker.demo;
 
-/** A colour image of floating-point values, 0 to 255, that can be sampled between pixels. */
-final class Picture {
-    final int width;
-    final int height;
-    /** Red, green, blue per pixel, rows from the top. */
-    final float[] values;
-
+/** A colour image that can be sampled between pixels: red, green and blue from 0 to 255, rows from the top. */
+record Picture(int width, int height, float[] values) {
     Picture(int width, int height) {
-        this.width = width;
-        this.height = height;
-        this.values = new float[3 * width * height];
+        this(width, height, new float[3 * width * height]);
     }
 
     /** Blends a colour over pixel (x, y) with the given opacity. */

@@ -56,12 +56,7 @@ record Shake(DemoClip.Options options, double[][] curves, double driftX, double 
         return values;
     }
 
-    /**
-     * A rotation, scaling and shift of the plane: (x, y) becomes (a x - b y + tx, b x + a y + ty).
-     *
-     * @param a scale times the cosine of the angle
-     * @param b scale times the sine of the angle
-     */
+    /** A rotation, scaling and shift of the plane: (x, y) becomes (a x - b y + tx, b x + a y + ty). */
     record Similarity(double a, double b, double tx, double ty) {
         /** Turns and scales about a centre, then shifts; the angle in radians. */
         static Similarity about(double cx, double cy, double angle, double scale, double dx, double dy) {

@@ -1,5 +1,6 @@
 package io.flowcut.worker.demo;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.random.SeededRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,21 +10,10 @@ import java.util.List;
  * Paints ordinary-looking textures: three random colours blended by multi-octave value noise, random structures (boxes,
  * discs, stripes, lines) and fine grain.
  */
-final class TexturePainter {
+record TexturePainter(SeededRandom random) {
     private static final double BICUBIC = -0.75;
 
-    private final SeededRandom random;
-
-    TexturePainter(SeededRandom random) {
-        this.random = random;
-    }
-
-    /**
-     * A texture that is still to be painted: all that is random in it.
-     *
-     * @param colours three (r, g, b)
-     * @param strokes drawn in order
-     */
+    /** All that is random in a texture. Painting it is slow, and most objects that are made are in no clip. */
     record Sketch(
             int width, int height, float[][] colours, Noise coarse, Noise fine, List<Stroke> strokes, Noise grain) {
         /** Paints it; the same image every time. */
@@ -34,22 +24,21 @@ final class TexturePainter {
             for (int i = 0; i < width * height; i++) {
                 for (int channel = 0; channel < 3; channel++) {
                     float base = colours[0][channel] * blend[i] + colours[1][channel] * (1 - blend[i]);
-                    image.values[3 * i + channel] = base + 0.5f * detail[i] * (colours[2][channel] - base);
+                    image.values()[3 * i + channel] = base + 0.5f * detail[i] * (colours[2][channel] - base);
                 }
             }
             strokes.forEach(stroke -> stroke.draw(image));
             float[] grains = grain.values(width, height);
             for (int i = 0; i < width * height; i++) {
                 for (int channel = 0; channel < 3; channel++) {
-                    float value = image.values[3 * i + channel] * (0.88f + 0.24f * grains[i]);
-                    image.values[3 * i + channel] = Math.min(255, value);
+                    float value = image.values()[3 * i + channel] * (0.88f + 0.24f * grains[i]);
+                    image.values()[3 * i + channel] = Math.min(255, value);
                 }
             }
             return image;
         }
     }
 
-    /** A texture with the given number of structures on it. */
     Sketch sketch(int width, int height, int structures) {
         float[][] colours = {colour(), colour(), colour()};
         Noise coarse = noise(width, height, 5, 0.55, 4);
@@ -67,19 +56,12 @@ final class TexturePainter {
         };
     }
 
-    /**
-     * Value noise: random grids of growing fineness, which are enlarged by cubic interpolation and summed.
-     *
-     * @param amplitudes of the grids
-     */
-    private record Noise(List<Grid> grids, double[] amplitudes) {
+    /** Value noise: random grids of growing fineness, which are enlarged by cubic interpolation and summed. */
+    private record Noise(List<Grid> grids) {
         /** The noise in [0, 1], (height, width). */
         float[] values(int width, int height) {
             float[] sum = new float[width * height];
-            for (int octave = 0; octave < amplitudes.length; octave++) {
-                Grid grid = grids.get(octave);
-                addEnlarged(grid.values(), grid.rows(), grid.columns(), (float) amplitudes[octave], sum, width, height);
-            }
+            grids.forEach(grid -> addEnlarged(grid, sum, width, height));
             float[] sorted = sum.clone();
             Arrays.sort(sorted);
             float low = sorted[sorted.length / 100];
@@ -92,12 +74,11 @@ final class TexturePainter {
         }
     }
 
-    private record Grid(int rows, int columns, float[] values) {}
+    private record Grid(int rows, int columns, float[] values, float amplitude) {}
 
     /** Grids of base * 2^k cells. */
     private Noise noise(int width, int height, int octaves, double persistence, int base) {
         List<Grid> grids = new ArrayList<>();
-        double[] amplitudes = new double[octaves];
         double amplitude = 1;
         int cells = base;
         for (int octave = 0; octave < octaves; octave++) {
@@ -107,16 +88,16 @@ final class TexturePainter {
             for (int i = 0; i < grid.length; i++) {
                 grid[i] = (float) random.uniform();
             }
-            grids.add(new Grid(rows, columns, grid));
-            amplitudes[octave] = amplitude;
+            grids.add(new Grid(rows, columns, grid, (float) amplitude));
             amplitude *= persistence;
             cells *= 2;
         }
-        return new Noise(grids, amplitudes);
+        return new Noise(grids);
     }
 
-    private static void addEnlarged(
-            float[] grid, int rows, int columns, float amplitude, float[] sum, int width, int height) {
+    private static void addEnlarged(Grid grid, float[] sum, int width, int height) {
+        int rows = grid.rows;
+        int columns = grid.columns;
         float[] wide = new float[rows * width];
         float[] weights = new float[4];
         for (int x = 0; x < width; x++) {
@@ -126,7 +107,8 @@ final class TexturePainter {
             for (int row = 0; row < rows; row++) {
                 float value = 0;
                 for (int k = 0; k < 4; k++) {
-                    value += weights[k] * grid[row * columns + clamp(cell - 1 + k, columns)];
+                    int column = Ints.constrainToRange(cell - 1 + k, 0, columns - 1);
+                    value += weights[k] * grid.values[row * columns + column];
                 }
                 wide[row * width + x] = value;
             }
@@ -136,17 +118,13 @@ final class TexturePainter {
             int cell = (int) Math.floor(at);
             cubicWeights(at - cell, weights);
             for (int k = 0; k < 4; k++) {
-                int from = clamp(cell - 1 + k, rows) * width;
-                float weight = amplitude * weights[k];
+                int from = Ints.constrainToRange(cell - 1 + k, 0, rows - 1) * width;
+                float weight = grid.amplitude * weights[k];
                 for (int x = 0; x < width; x++) {
                     sum[y * width + x] += weight * wide[from + x];
                 }
             }
         }
-    }
-
-    private static int clamp(int at, int length) {
-        return Math.max(0, Math.min(length - 1, at));
     }
 
     private static void cubicWeights(double f, float[] weights) {
@@ -168,16 +146,12 @@ final class TexturePainter {
         double cos = StrictMath.cos(angle);
         double sin = StrictMath.sin(angle);
         switch (kind) {
-            case 0 ->
-                strokes.add(new Stroke(
-                        x - size * cos,
-                        y - size * sin,
-                        x + size * cos,
-                        y + size * sin,
-                        size * random.uniform(0.25, 1),
-                        false,
-                        opacity,
-                        colour));
+            case 0 -> {
+                double dx = size * cos;
+                double dy = size * sin;
+                double halfWidth = size * random.uniform(0.25, 1);
+                strokes.add(new Stroke(x - dx, y - dy, x + dx, y + dy, halfWidth, false, opacity, colour));
+            }
             case 1 -> strokes.add(new Stroke(x, y, x, y, size, true, opacity, colour));
             case 2 -> {
                 int stripes = 3 + random.integer(4);
@@ -211,9 +185,9 @@ final class TexturePainter {
         void draw(Picture image) {
             double reach = radius + 1;
             int left = (int) Math.max(0, Math.min(x0, x1) - reach);
-            int right = (int) Math.min(image.width - 1, Math.max(x0, x1) + reach);
+            int right = (int) Math.min(image.width() - 1, Math.max(x0, x1) + reach);
             int top = (int) Math.max(0, Math.min(y0, y1) - reach);
-            int bottom = (int) Math.min(image.height - 1, Math.max(y0, y1) + reach);
+            int bottom = (int) Math.min(image.height() - 1, Math.max(y0, y1) + reach);
             double dx = x1 - x0;
             double dy = y1 - y0;
             double length = Math.sqrt(dx * dx + dy * dy);

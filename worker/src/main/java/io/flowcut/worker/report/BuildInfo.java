@@ -4,28 +4,26 @@ import io.flowcut.worker.report.RunSummary.Versions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Properties;
 
 /** What the build wrote down about itself. */
 public final class BuildInfo {
     private BuildInfo() {}
 
-    private static void load(String resource, Properties properties) {
-        try (InputStream in = BuildInfo.class.getResourceAsStream(resource)) {
-            // Built outside a checkout there is no git.properties.
-            if (in != null) {
-                properties.load(in);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(resource, e);
-        }
-    }
-
     /** The versions that stand in run.json and behind {@code --version}. */
     public static Versions versions() {
         Properties properties = new Properties();
-        load("/io/flowcut/worker/build.properties", properties);
-        load("/io/flowcut/worker/git.properties", properties);
+        for (String resource : List.of("/io/flowcut/worker/build.properties", "/io/flowcut/worker/git.properties")) {
+            try (InputStream in = BuildInfo.class.getResourceAsStream(resource)) {
+                // Built outside a checkout there is no git.properties.
+                if (in != null) {
+                    properties.load(in);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(resource, e);
+            }
+        }
         String commit = properties.getProperty("git.commit.id.abbrev", "unknown");
         boolean dirty = Boolean.parseBoolean(properties.getProperty("git.dirty", "false"));
         return new Versions(

@@ -17,7 +17,7 @@ final class EarlierImages {
     private static final Logger log = LoggerFactory.getLogger(EarlierImages.class);
     private static final String DATA = "<script type=\"application/json\" id=\"data\">";
 
-    private final Map<String, Map<Integer, String>> videos = new HashMap<>();
+    private final Map<String, List<Frame>> videos = new HashMap<>();
 
     private record Data(Summary summary, List<Video> videos) {}
 
@@ -44,10 +44,7 @@ final class EarlierImages {
                     .readValue(in);
             if (data.summary().startedAt().equals(run.startedAt())
                     && data.summary().digests().inputs().equals(run.digests().inputs())) {
-                data.videos()
-                        .forEach(video -> video.frames()
-                                .forEach(frame -> videos.computeIfAbsent(video.id(), id -> new HashMap<>())
-                                        .put(frame.index(), frame.image())));
+                data.videos().forEach(video -> videos.put(video.id(), video.frames()));
             }
         } catch (IOException e) {
             log.debug("the images of {} are made again: {}", page, e.toString());
@@ -56,6 +53,8 @@ final class EarlierImages {
 
     /** Data URIs by frame. */
     Map<Integer, String> of(String video) {
-        return videos.getOrDefault(video, Map.of());
+        Map<Integer, String> images = new HashMap<>();
+        videos.getOrDefault(video, List.of()).forEach(frame -> images.put(frame.index(), frame.image()));
+        return images;
     }
 }

@@ -77,16 +77,11 @@ public record HtmlReport(
      * Writes {@code report.html} into the output folder of a run: a reader sees the old page or the new one. Beside it comes
      * {@code labels.png}, some frames with their labels.
      *
-     * @param out folder of the run
-     * @param summary what run.json says
      * @param videos the labelled videos in the order of {@code summary.videos()}
-     * @param store where their tracks are
-     * @return the page
      * @throws FlowCutException of type Storage when the page cannot be written
      */
     public Path write(Path out, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
         Path page = out.resolve(OutputNames.REPORT);
-        ContactSheet sheet = new ContactSheet();
         DiskFiles.FAST.write(Location.of(page), file -> {
             String[] around = resource("report.html")
                     .replace("@@CSS@@", resource("player.css") + resource("report.css"))
@@ -94,25 +89,20 @@ public record HtmlReport(
                     .split("@@DATA@@", 2);
             Writer writer = new OutputStreamWriter(file, StandardCharsets.UTF_8);
             try (JsonGenerator json = JSON.createGenerator(writer.append(around[0]))) {
-                writeData(json, out, summary, videos, store, sheet);
+                ContactSheet sheet = writeData(json, out, summary, videos, store);
                 json.writeRaw(around[1]);
+                OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
             }
-            OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
         });
         return page;
     }
 
-    /** @param sheet gets some frames with their labels */
-    private void writeData(
-            JsonGenerator out,
-            Path folder,
-            RunSummary summary,
-            Iterable<VideoResult> videos,
-            ArtifactStore store,
-            ContactSheet sheet)
+    /** Returns some of the frames with their labels. */
+    private ContactSheet writeData(
+            JsonGenerator out, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
             throws IOException {
-        int labelled = summary.counts().videos();
-        int shown = Math.min(MAX_VIDEOS, labelled);
+        ContactSheet sheet = new ContactSheet();
+        int shown = Math.min(MAX_VIDEOS, summary.counts().videos());
         int imagesOfVideo = shown == 0 ? 0 : Math.min(MAX_IMAGES_A_VIDEO, Math.max(4, MAX_IMAGES / shown));
         int[] histogram = new int[HISTOGRAM_BINS];
         EarlierImages earlier = new EarlierImages(folder.resolve(OutputNames.REPORT), summary);
@@ -133,17 +123,17 @@ public record HtmlReport(
                 VideoTracks tracks = VideoTracks.read(store, video, spill);
                 tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
                 if (number < shown) {
-                    List<Integer> images = VideoSection.spread(video.info().labelled(), imagesOfVideo);
+                    VideoInfo info = video.info();
+                    List<Integer> images = VideoSection.spread(info.labelled(), imagesOfVideo);
                     List<Track> listed = VideoSection.listed(tracks.tracks(), images);
                     unlisted |= listed.size() < tracks.tracks().size();
-                    FrameClock clock = FrameClock.of(video.info(), store);
                     Overview overview =
-                            Overview.of(tracks.tracks(), listed, video.info().labelled(), clock, shown);
-                    try (FrameSource frames = opener.apply(video.info())) {
-                        new VideoSection(video, listed, checked.apply(video.info()), View.of(video.info(), store), SIDE)
+                            Overview.of(tracks.tracks(), listed, info.labelled(), FrameClock.of(info, store), shown);
+                    try (FrameSource frames = opener.apply(info)) {
+                        new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
                                 .write(out, frames, images, earlier.of(tracks.videoId()), overview);
                         if (number % ((shown + SHEET - 1) / SHEET) == 0) {
-                            addTo(sheet, tracks, video.info().labelled(), frames, Math.max(1, SHEET / shown));
+                            addTo(sheet, tracks, info.labelled(), frames, Math.max(1, SHEET / shown));
                         }
                     }
                 }
@@ -152,8 +142,9 @@ public record HtmlReport(
         }
         out.writeEndArray();
         out.writeObjectField("histogram", histogram);
-        out.writeObjectField("notes", notes(labelled, shown, unlisted));
+        out.writeObjectField("notes", notes(summary.counts().videos(), shown, unlisted));
         out.writeEndObject();
+        return sheet;
     }
 
     /** Adds frames of a video, spread evenly over it. */
@@ -167,12 +158,11 @@ public record HtmlReport(
             MaskOverlay labels = new MaskOverlay(image.buffered());
             Map<Box, String> names = new LinkedHashMap<>();
             for (MasksByFrame.Seen<Track> seen : masks.at(frame)) {
+                Track track = seen.track();
                 Rle mask = seen.pixels().resized(image.width(), image.height());
-                labels.add(seen.track().id(), mask);
+                labels.add(track.id(), mask);
                 if (mask.area() > 0) {
-                    names.put(
-                            mask.box(),
-                            seen.track().named() == null ? "" : seen.track().className());
+                    names.put(mask.box(), track.named() == null ? "" : track.className());
                 }
             }
             sheet.add(labels.paint(), tracks.videoId() + ", frame " + (frame + 1), names);
@@ -213,8 +203,6 @@ public record HtmlReport(
 
     /** Escapes the characters with which a text from outside could end the script element that holds the data. */
     private static final class ScriptSafeEscapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-
         @Override
         public int[] getEscapeCodesForAscii() {
             int[] escapes = standardAsciiEscapesForJSON();

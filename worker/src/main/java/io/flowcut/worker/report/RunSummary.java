@@ -1,12 +1,14 @@
 package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.Footage;
@@ -15,14 +17,12 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a labelling run was and did: the content of {@code run.json}. It holds no credentials; the configuration is the
  * effective one, defaults included.
  *
- * @param formatVersion version of this file's layout
  * @param name name of the dataset
  * @param state {@code done}, or {@code doneWithSkippedVideos}
  * @param labelledBy what found the objects: "flowcut" by motion and look, "motion", the name of a network whose features were cut, "model" for a trained
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param videos the labelled videos, in the order of the manifest; iterating may read them from the store
  * @param failures the skipped videos (the first 100)
  */
-@JsonPropertyOrder({"formatVersion", "name", "state", "labelledBy", "versions"})
+@JsonInclude(Include.NON_NULL)
 public record RunSummary(
         int formatVersion,
         String name,
@@ -51,12 +51,11 @@ public record RunSummary(
         double seconds,
         double framesPerSecond,
         Counts counts,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ClassCounts classes,
+        @Nullable ClassCounts classes,
 
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
-        List<LabelSummary> prompts,
+        @JsonInclude(Include.NON_EMPTY) @Nullable List<LabelSummary> prompts,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Estimate estimate,
+        @Nullable Estimate estimate,
         Digests digests,
         List<Model> models,
         List<Step> steps,
@@ -65,7 +64,7 @@ public record RunSummary(
         List<FailedVideo> failures,
         Iterable<Video> videos,
         Map<String, Map<String, Object>> config) {
-    /** Layout that this program writes. */
+    /** Version of the layout that this program writes. */
     public static final int FORMAT_VERSION = 1;
 
     /** The row of {@code steps} for the time in which no step ran. */
@@ -91,36 +90,11 @@ public record RunSummary(
 
     /** The same with only the first videos. */
     public RunSummary listing(int most) {
-        List<Video> first =
-                StreamSupport.stream(videos.spliterator(), false).limit(most).toList();
-        return new RunSummary(
-                formatVersion,
-                name,
-                state,
-                labelledBy,
-                versions,
-                startedAt,
-                seconds,
-                framesPerSecond,
-                counts,
-                classes,
-                prompts,
-                estimate,
-                digests,
-                models,
-                steps,
-                gpu,
-                warnings,
-                failures,
-                first,
-                config);
+        List<Video> first = Streams.stream(videos).limit(most).toList();
+        return Settings.with(this, Map.of("videos", first));
     }
 
-    /**
-     * Versions of what made the labels.
-     *
-     * @param git commit that the program was built from, or {@code unknown}
-     */
+    /** Versions of what made the labels; {@code git} is the commit that the program was built from, or {@code unknown}. */
     public record Versions(String flowcut, String git, String java, String opencv, String temporal) {}
 
     /**
@@ -136,7 +110,6 @@ public record RunSummary(
     /**
      * A model that a step used.
      *
-     * @param step the step
      * @param name name in the model's card
      * @param sha256 digest of the model file, 64 hexadecimal digits
      * @param engine PyTorch or OnnxRuntime
@@ -166,6 +139,7 @@ public record RunSummary(
      * @param ignored the pixels that the user left out by a region or by areas to ignore; null where there are none
      * @param complete the frames in which a person says that no object is missing
      */
+    @JsonInclude(Include.NON_NULL)
     public record Video(
             String videoId,
             String uri,
@@ -181,10 +155,9 @@ public record RunSummary(
             List<FrameRange> fixedCamera,
             Footage footage,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Rle ignored,
+            @Nullable Rle ignored,
 
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FrameRange> complete,
+            @JsonInclude(Include.NON_EMPTY) List<FrameRange> complete,
 
             List<String> warnings) {
         public Video {

@@ -1,5 +1,6 @@
 package io.flowcut.worker.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.corrections.Corrections;
@@ -13,7 +14,6 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -23,12 +23,14 @@ import java.util.Base64;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One video as JSON for the player: all at once in the report, and frame by frame in a review. Thread-safe. */
 public final class VideoSection {
@@ -41,14 +43,12 @@ public final class VideoSection {
     /** Steps of time in which a report says where a track is seen; its timeline has no more pixels. */
     private static final int MOST_STEPS = 4000;
 
-    private final VideoInfo info;
-    private final List<Integer> shots;
+    private final VideoResult video;
     private final List<Track> tracks;
     private final Map<Integer, String> classes = new HashMap<>();
     private final MasksByFrame<Track> overlays;
     private final View view;
-    private final int width;
-    private final int height;
+    private final FrameSize size;
 
     /**
      * @param tracks with the corrections applied
@@ -57,19 +57,16 @@ public final class VideoSection {
      */
     public VideoSection(VideoResult video, List<Track> tracks, Corrections corrections, View view, int side) {
         this.view = view;
-        this.info = video.info();
-        this.shots = video.shots();
+        this.video = video;
         this.tracks = tracks;
         tracks.stream()
-                .filter(track -> VideoTracks.isGiven(info, track))
+                .filter(track -> VideoTracks.isGiven(video.info(), track))
                 .forEach(track -> classes.put(track.id(), givenClass(track)));
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
         // An open track may have gone into another one, and left its number to a found one.
         tracks.stream().filter(track -> track.score() < 1).forEach(track -> classes.remove(track.id()));
         overlays = new MasksByFrame<>(tracks, Track::masks);
-        FrameSize size = new FrameSize(info.width(), info.height()).within(side);
-        width = size.width();
-        height = size.height();
+        size = new FrameSize(video.info().width(), video.info().height()).within(side);
     }
 
     /** A class with a score is a model's. */
@@ -97,31 +94,25 @@ public final class VideoSection {
         return listed.stream().mapToObj(tracks::get).toList();
     }
 
-    /**
-     * Writes an object with the facts and some frames.
-     *
-     * @param known images that are there already, by frame
-     */
+    /** Writes an object with the facts and some frames, of which some images are known already. */
     void write(
             JsonGenerator out, FrameSource frames, List<Integer> images, Map<Integer, String> known, Overview overview)
             throws IOException {
         out.writeStartObject();
-        writeFacts(out, (info.frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(images));
+        writeFacts(out, (video.info().frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(images));
         out.writeObjectField("overview", overview);
-        int shown = images.size();
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
-        for (int i = 0; i < shown; i++) {
-            while (ahead.size() < AHEAD && i + ahead.size() < shown) {
-                int next = images.get(i + ahead.size());
-                if (known.containsKey(next)) {
-                    ahead.addLast(CompletableFuture.completedFuture(known.get(next)));
-                } else {
-                    RgbImage image = frames.read(next);
-                    ahead.addLast(CompletableFuture.supplyAsync(() -> dataUri(image)));
-                }
+        Iterator<Integer> unread = images.iterator();
+        for (int frame : images) {
+            while (ahead.size() < AHEAD && unread.hasNext()) {
+                int next = unread.next();
+                ahead.addLast(
+                        known.containsKey(next)
+                                ? CompletableFuture.completedFuture(known.get(next))
+                                : CompletableFuture.completedFuture(frames.read(next))
+                                        .thenApplyAsync(this::dataUri));
             }
-            int frame = images.get(i);
             writeFrame(out, frame, frames.name(frame), ahead.removeFirst().join());
         }
         out.writeEndArray();
@@ -135,14 +126,15 @@ public final class VideoSection {
 
     /** Of the frames of a track, it lists the first in each step of so many, and those that are shown. */
     private void writeFacts(JsonGenerator out, int step, Set<Integer> shown) throws IOException {
+        VideoInfo info = video.info();
         out.writeStringField("id", info.source().videoId());
-        out.writeNumberField("width", width);
-        out.writeNumberField("height", height);
+        out.writeNumberField("width", size.width());
+        out.writeNumberField("height", size.height());
         out.writeNumberField("sourceWidth", info.width());
         out.writeNumberField("sourceHeight", info.height());
         out.writeNumberField("totalFrames", info.frames());
         out.writeObjectField("footage", info.footage());
-        out.writeObjectField("shots", shots);
+        out.writeObjectField("shots", video.shots());
         out.writeArrayFieldStart("tracks");
         for (Track track : tracks) {
             writeTrack(out, track, step, shown);
@@ -183,23 +175,12 @@ public final class VideoSection {
     }
 
     private void writeFrame(JsonGenerator out, int frame, String name, String image) throws IOException {
-        out.writeStartObject();
-        out.writeNumberField("index", frame);
-        out.writeStringField("name", name);
-        out.writeStringField("image", image);
-        Optional<Rle> lookedAt = lookedAt(frame);
-        if (lookedAt.isPresent()) {
-            out.writeObjectField("lookedAt", runs(lookedAt.get()));
-        }
-        out.writeArrayFieldStart("masks");
-        for (MasksByFrame.Seen<Track> overlay : overlays.at(frame)) {
-            out.writeStartArray();
-            out.writeNumber(overlay.index());
-            out.writeObject(runs(overlay.pixels()));
-            out.writeEndArray();
-        }
-        out.writeEndArray();
-        out.writeEndObject();
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        record Frame(int index, String name, String image, int @Nullable [] lookedAt, List<List<?>> masks) {}
+        // Each is made when it is written, as its track's place in the list and its runs.
+        List<List<?>> masks = ComputedList.of(overlays.at(frame), seen -> List.of(seen.index(), runs(seen.pixels())));
+        out.writeObject(
+                new Frame(frame, name, image, lookedAt(frame).map(this::runs).orElse(null), masks));
     }
 
     private synchronized Optional<Rle> lookedAt(int frame) {
@@ -208,41 +189,23 @@ public final class VideoSection {
 
     /** Run lengths in row order at the size of the images, outside first. A run inside the mask ends with its row. */
     public int[] runs(Rle mask) {
-        Rle fitted = mask.resized(width, height);
-        Box box = fitted.box();
-        int[] columns = fitted.counts();
-        // Only the mask's box is unpacked, since a crowd has many small ones.
-        boolean[] inside = new boolean[box.width() * box.height()];
-        for (int i = 0, at = 0; i < columns.length; at += columns[i++]) {
-            for (int x = at / height, y = at % height, left = i % 2 * columns[i]; left > 0; left--) {
-                inside[(y - box.top()) * box.width() + x - box.left()] = true;
-                if (++y == height) {
-                    y = 0;
-                    x++;
-                }
-            }
-        }
+        int width = size.width();
+        BitSet inside = new BitSet();
+        mask.resized(width, size.height()).forEachPixel(inside::set);
         IntStream.Builder runs = IntStream.builder();
         int written = 0;
-        for (int y = 0; y < box.height(); y++) {
-            int row = (box.top() + y) * width + box.left();
-            boolean before = false;
-            for (int x = 0; x <= box.width(); x++) {
-                boolean now = x < box.width() && inside[y * box.width() + x];
-                if (now != before) {
-                    runs.add(row + x - written);
-                    written = row + x;
-                    before = now;
-                }
-            }
+        for (int start = inside.nextSetBit(0); start >= 0; start = inside.nextSetBit(written)) {
+            int end = Math.min(inside.nextClearBit(start), (start / width + 1) * width);
+            runs.add(start - written).add(end - start);
+            written = end;
         }
-        return (written < width * height ? runs.add(width * height - written) : runs)
-                .build()
-                .toArray();
+        int rest = width * size.height() - written;
+        return (rest > 0 ? runs.add(rest) : runs).build().toArray();
     }
 
     private String dataUri(RgbImage frame) {
-        return "data:image/jpeg;base64," + Base64.getEncoder().encodeToString(ImageEncoder.jpeg(frame, width, height));
+        byte[] jpeg = ImageEncoder.jpeg(frame, size.width(), size.height());
+        return "data:image/jpeg;base64," + Base64.getEncoder().encodeToString(jpeg);
     }
 
     private static double rounded(double score) {

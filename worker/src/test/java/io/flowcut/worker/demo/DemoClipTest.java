@@ -85,14 +85,14 @@ class DemoClipTest {
         Picture black = new Picture(216, 120);
         byte[] labels = new byte[216 * 120];
         Similarity camera = Similarity.about(108, 60, 0.1, 1.05, 3.3, -2.2);
-        object.draw(6, camera, object.texture(), black, labels, (byte) 1);
+        object.draw(6, camera, object.sketch().paint(), black, labels, (byte) 1);
         byte[] marked = new byte[labels.length];
         int pixels = object.mark(6, camera, 216, 120, marked, (byte) 1);
         assertThat(marked).isEqualTo(labels);
         int area = 0;
         for (int y = 0; y < 120; y++) {
             for (int x = 0; x < 216; x++) {
-                boolean drawn = black.values[3 * (y * 216 + x)] > 0;
+                boolean drawn = black.values()[3 * (y * 216 + x)] > 0;
                 if (labels[y * 216 + x] == 1) {
                     area++;
                     assertThat(drawn).isTrue();
