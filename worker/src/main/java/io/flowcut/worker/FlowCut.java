@@ -17,23 +17,18 @@ import picocli.CommandLine;
 
 /** The program: runs one command line. */
 public final class FlowCut {
-    private final Terminal terminal;
     private final CommandLine commands;
 
-    /**
-     * @param environment environment variables
-     * @param pipeline carries out the steps of a run
-     */
+    /** @param pipeline carries out the steps of a run */
     public FlowCut(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
-        this.terminal = terminal;
         commands = RootCommand.commandLine(terminal, environment, new RequestPipeline(pipeline, environment));
     }
 
     /** Runs one command line; returns the exit code. */
     public int run(String... arguments) {
         int exitCode = commands.execute(arguments);
-        terminal.out().flush();
-        terminal.err().flush();
+        commands.getOut().flush();
+        commands.getErr().flush();
         return exitCode;
     }
 

@@ -94,7 +94,7 @@ class ChartTest {
     @Test
     void theSchemaOfTheChartHasEverySetting() throws IOException {
         ObjectNode sections = JsonNodeFactory.instance.objectNode();
-        for (ConfigKey key : new ConfigSchema().keys()) {
+        for (ConfigKey key : ConfigSchema.keys(FlowCutConfig.DEFAULT)) {
             sections.withObjectProperty(key.section())
                     .put("type", "object")
                     .put("additionalProperties", false)
@@ -122,7 +122,9 @@ class ChartTest {
         Setting setting = key.setting();
         ObjectNode schema = JsonNodeFactory.instance
                 .objectNode()
-                .put("description", key.description() + (key.expected().isEmpty() ? "" : " (" + key.expected() + ")"));
+                .put(
+                        "description",
+                        key.setting().value() + (key.expected().isEmpty() ? "" : " (" + key.expected() + ")"));
         if (key.type() == boolean.class) {
             return schema.put("type", "boolean");
         }

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
@@ -49,13 +50,9 @@ final class AblateCommand extends BaseCommand {
         for (InstancesConfig.Part part : InstancesConfig.Part.values()) {
             SETTINGS.put(part.label() + "-off", "instances.without=" + part.label());
         }
-        SETTINGS.put("alpha-0", "ncut.alpha=0");
-        SETTINGS.put("alpha-0.5", "ncut.alpha=0.5");
-        SETTINGS.put("alpha-1", "ncut.alpha=1");
-        SETTINGS.put("tau-0.1", "ncut.tau=0.1");
-        SETTINGS.put("tau-0.35", "ncut.tau=0.35");
-        SETTINGS.put("stride-2", "flow.stride=2");
-        SETTINGS.put("stride-4", "flow.stride=4");
+        List.of("0", "0.5", "1").forEach(alpha -> SETTINGS.put("alpha-" + alpha, "ncut.alpha=" + alpha));
+        List.of("0.1", "0.35").forEach(tau -> SETTINGS.put("tau-" + tau, "ncut.tau=" + tau));
+        List.of("2", "4").forEach(stride -> SETTINGS.put("stride-" + stride, "flow.stride=" + stride));
     }
 
     @Parameters(arity = "1..*", paramLabel = "INPUT", description = "Videos, as for flowcut label.")
@@ -95,8 +92,9 @@ final class AblateCommand extends BaseCommand {
     private OutputOptions output;
 
     @Override
-    public Integer call() {
-        List<String> names = names();
+    void execute() {
+        FlowCutConfig given = config.load(environment());
+        List<String> names = names(given.pipeline().features().byNetwork());
         SortedMap<String, Path> masks = masks();
         // A mistake in the truth should not show up after hours of labelling.
         masks.values().forEach(FrameFiles::masks);
@@ -104,7 +102,7 @@ final class AblateCommand extends BaseCommand {
         for (String name : names) {
             Path folder = out.toAbsolutePath().normalize().resolve(name);
             List<String> assignments = new ArrayList<>(List.of("storage.uri=" + folder.resolveSibling("artifacts")));
-            if (config.load(environment()).pipeline().plan().choosesForEachShot()) {
+            if (given.pipeline().plan().choosesForEachShot()) {
                 // Else the full variant of a fixed camera would have another method than the others.
                 assignments.add("fixed.camera=never");
             }
@@ -112,49 +110,33 @@ final class AblateCommand extends BaseCommand {
             if (!setting.isEmpty()) {
                 assignments.add(setting);
             }
-            int exitCode = run(
-                    new LabelJob(inputs, "ablate-" + name),
-                    config.load(environment(), assignments),
-                    folder.toString(),
-                    EmbeddedService::new,
-                    output,
-                    labelled -> {
-                        program().reporter().track(labelled, StorageConfig.DEFAULT);
-                        rows.add(row(name, folder.resolve(OutputNames.MASKS), masks, labelled.summary()));
-                        return ExitCode.DONE;
-                    });
-            if (exitCode != ExitCode.DONE) {
-                return exitCode;
+            LabelJob job = new LabelJob(inputs, "ablate-" + name);
+            FlowCutConfig variant = config.load(environment(), assignments);
+            LabelJob.Labelled labelled = run(job, variant, folder.toString(), EmbeddedService::new, output);
+            reporter(output).track(labelled, StorageConfig.DEFAULT);
+            Row row = row(name, folder.resolve(OutputNames.MASKS), masks, labelled.summary());
+            if (!output.quiet) {
+                print(row, rows.isEmpty());
             }
-            print(rows);
+            rows.add(row);
         }
         if (output.json) {
             terminal().json(Map.of("state", "done", "settings", rows));
         }
-        return ExitCode.DONE;
     }
 
     /** The chosen settings; all that change something where none is named. */
-    private List<String> names() {
-        boolean cuts = config.load(environment()).pipeline().features().byNetwork();
-        String otherMethod = cuts ? "instances." : "ncut.";
+    private List<String> names(boolean cuts) {
+        List<String> fitting = new ArrayList<>(SETTINGS.keySet());
+        fitting.removeIf(name -> SETTINGS.getOrDefault(name, "").startsWith(cuts ? "instances." : "ncut."));
+        String allowed = String.join(", ", SETTINGS.keySet());
+        String method =
+                (cuts ? "for the default method, not " : "") + "for cuts with a network, which features.model names";
         for (String name : names) {
-            String setting = SETTINGS.get(name);
-            if (setting == null) {
-                throw misused(
-                        "--settings: " + name + " is not allowed; allowed: " + String.join(", ", SETTINGS.keySet()));
-            }
-            if (setting.startsWith(otherMethod)) {
-                throw misused("--settings: " + name + (cuts ? " is for the default method, not" : " is")
-                        + " for cuts with a network, which features.model names");
-            }
+            require(SETTINGS.containsKey(name), "--settings: " + name + " is not allowed; allowed: " + allowed);
+            require(fitting.contains(name), "--settings: " + name + " is " + method);
         }
-        return names.isEmpty()
-                ? SETTINGS.entrySet().stream()
-                        .filter(setting -> !setting.getValue().startsWith(otherMethod))
-                        .map(Map.Entry::getKey)
-                        .toList()
-                : names;
+        return names.isEmpty() ? fitting : names;
     }
 
     /** What a setting gave; J and the IoUs are means over the videos. */
@@ -188,24 +170,13 @@ final class AblateCommand extends BaseCommand {
         return videos.stream().mapToDouble(metric).average().orElse(0);
     }
 
-    /** Prints the last row, under a heading when it is the first. */
-    private void print(List<Row> rows) {
-        if (output.quiet) {
-            return;
+    private void print(Row row, boolean first) {
+        if (first) {
+            println("setting          mean J  best track  all tracks  tracks  seconds");
         }
-        if (rows.size() == 1) {
-            terminal().out().println("setting          mean J  best track  all tracks  tracks  seconds");
-        }
-        Row row = rows.get(rows.size() - 1);
         printf(
                 "%-15s %7.3f %11.3f %11.3f %7d %8.1f  %s%n",
-                row.name(),
-                row.meanJ(),
-                row.bestTrackIou(),
-                row.allTracksIou(),
-                row.tracks(),
-                row.seconds(),
-                row.setting());
+                row.name, row.meanJ, row.bestTrackIou, row.allTracksIou, row.tracks, row.seconds, row.setting);
     }
 
     private SortedMap<String, Path> masks() {
@@ -216,9 +187,8 @@ final class AblateCommand extends BaseCommand {
             Path named =
                     folder.endsWith(OutputNames.MASKS) ? folder.resolve("..").normalize() : folder;
             String video = equals > 0 ? one.substring(0, equals) : String.valueOf(named.getFileName());
-            if (masks.put(video, folder) != null) {
-                throw misused("--gt: video " + video + " has two; name them as --gt VIDEO=DIR");
-            }
+            require(!masks.containsKey(video), "--gt: video " + video + " has two; name them as --gt VIDEO=DIR");
+            masks.put(video, folder);
         }
         return masks;
     }

@@ -7,29 +7,37 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.Evaluation;
 import io.flowcut.worker.experiments.RegisteredModels;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What all commands share. One that does not override {@link #call} only holds the commands below it. */
+/** What all commands share. One that overrides neither {@link #call} nor {@link #execute} only holds the commands below it. */
 @Command(mixinStandardHelpOptions = true, sortOptions = false, synopsisSubcommandLabel = "COMMAND")
 abstract class BaseCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    /** Returns the exit code. */
     @Override
     public Integer call() throws InterruptedException {
+        execute();
+        return ExitCode.DONE;
+    }
+
+    /** The work of a command that is either done or throws. */
+    void execute() throws InterruptedException {
         throw misused(
                 "a command is missing: " + String.join(", ", spec.subcommands().keySet()));
     }
@@ -46,35 +54,34 @@ abstract class BaseCommand implements Callable<Integer> {
         return program().environment;
     }
 
-    /**
-     * Runs a job with progress and signals.
-     *
-     * @param out output folder, or {@code s3://bucket/prefix}
-     * @param report says what came out of a finished job, and returns the exit code
-     * @return the exit code; 128 plus the signal when the job was stopped
-     */
-    final <T> int run(
+    final RunTracking tracking() {
+        return program().sharedTracking();
+    }
+
+    /** Ends a command whose job a signal has stopped. */
+    static final class Stopped extends RuntimeException {
+        final int exitCode;
+
+        Stopped(int exitCode) {
+            this.exitCode = exitCode;
+        }
+    }
+
+    /** Runs a job to its end, with progress and signals, into a folder or {@code s3://bucket/prefix}. */
+    final <T> T run(
             Job.Kind<T> job,
             FlowCutConfig config,
             String out,
             Supplier<TemporalService> services,
-            OutputOptions output,
-            ToIntFunction<T> report) {
-        StopSignal stop = Signals.install(terminal().err(), Signals.DRAINING);
-        ProgressDisplay display = new ProgressDisplay(terminal(), program().tracking(), output.quiet, program().debug);
-        try {
-            Optional<T> result = new Job(services, program().pipeline, display, stop).run(job, config, out);
-            if (result.isPresent()) {
-                return report.applyAsInt(result.get());
-            }
-        } finally {
-            program().tracking().stop();
+            OutputOptions output) {
+        StopSignal stop = Signals.install(terminal(), Signals.DRAINING);
+        ProgressDisplay display = new ProgressDisplay(program(), tracking(), output.quiet);
+        Optional<T> result = new Job(services, program().pipeline, display, stop).run(job, config, out);
+        if (result.isEmpty() && output.json) {
+            terminal()
+                    .json(Map.of("state", "stopped", "exitCode", stop.exitCode().orElseThrow()));
         }
-        int exitCode = stop.exitCode().orElseThrow();
-        if (output.json) {
-            terminal().json(Map.of("state", "stopped", "exitCode", exitCode));
-        }
-        return exitCode;
+        return result.orElseThrow(() -> new Stopped(stop.exitCode().orElseThrow()));
     }
 
     /**
@@ -88,7 +95,7 @@ abstract class BaseCommand implements Callable<Integer> {
         FlowCutConfig given = options.load(environment(), settings);
         RegisteredModels registry = new RegisteredModels(environment());
         FlowCutConfig fetched = registry.resolve(given, model -> {
-            terminal().err().println("model: " + model.uri());
+            terminal().say("model: " + model.uri());
             try (Storage storage = new Storage(store.apply(given.storage()))) {
                 return registry.fetch(model, storage);
             }
@@ -96,19 +103,29 @@ abstract class BaseCommand implements Callable<Integer> {
         return UnknownClasses.cover(fetched, this::note);
     }
 
+    final LabelReporter reporter(OutputOptions output) {
+        return new LabelReporter(terminal(), tracking(), output);
+    }
+
     /** Tells MLflow of an evaluation. What goes wrong is said, and does not fail the command. */
-    final void track(Evaluation evaluation) {
+    final void track(String name, Path truth, Path predicted, Map<String, ? extends Number> metrics) {
         terminal().out().flush();
-        program().tracking().record(evaluation).ifPresent(this::note);
+        program()
+                .tracking()
+                .record(new Evaluation(name, truth, predicted, metrics))
+                .ifPresent(this::note);
     }
 
     final boolean isGiven(String option) {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
-    /** Prints a result. */
     final void printf(String format, Object... values) {
         terminal().printf(format, values);
+    }
+
+    final void println(Object line) {
+        terminal().out().println(line);
     }
 
     /** Whether a model is to be learned first. With the option and a given model, that job refuses the two. */
@@ -116,9 +133,24 @@ abstract class BaseCommand implements Callable<Integer> {
         return config.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from");
     }
 
-    /** Says a line on standard error. */
     final void note(String line) {
         terminal().note(line);
+    }
+
+    /** Throws a usage error with this message unless the condition holds. */
+    final void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw misused(otherwise);
+        }
+    }
+
+    /** Builds a value from options, and reports an illegal argument as a usage error. */
+    final <T> T checked(Supplier<T> made) {
+        try {
+            return made.get();
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
+        }
     }
 
     /** A usage error: the program exits with 2. */

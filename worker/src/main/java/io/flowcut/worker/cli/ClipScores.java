@@ -5,27 +5,29 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackAp;
 import io.flowcut.activities.evaluation.TrackEvaluation;
+import io.flowcut.activities.evaluation.TrackEvaluation.Result;
+import io.flowcut.activities.evaluation.TrackEvaluation.TrackScore;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
+import java.util.function.ToIntFunction;
 
 /** What {@code flowcut evaluate tracks} says of many clips. */
 final class ClipScores {
     private static final String ALL = "all clips";
 
     private final int clips;
-    private final Map<String, TrackEvaluation.Result> results = new TreeMap<>();
+    private final Map<String, Result> results = new TreeMap<>();
 
     /** Empty where no annotations.json beside the masks gives the scores of the tracks. */
     private final OptionalDouble ap;
@@ -54,45 +56,39 @@ final class ClipScores {
                 : OptionalDouble.empty();
     }
 
-    private long tracks(Predicate<TrackEvaluation.TrackScore> counted) {
-        return results.values().stream()
-                .flatMap(result -> result.tracks().stream())
-                .filter(counted)
-                .count();
+    /** The means over all clips, and the numbers of tracks. */
+    Map<String, Number> metrics() {
+        Map<String, Number> metrics = new LinkedHashMap<>();
+        metrics.put("firstTrackIou", mean(Result::firstTrackIou));
+        metrics.put("meanJ", meanJ(1).orElse(1));
+        metrics.putAll(ofTracks());
+        return metrics;
     }
 
     /** The metrics that the table has no column for. */
     private Map<String, Number> ofTracks() {
+        List<TrackScore> tracks = new ArrayList<>();
+        results.values().forEach(result -> tracks.addAll(result.tracks()));
         Map<String, Number> metrics = new LinkedHashMap<>();
-        metrics.put("tracks", tracks(track -> true));
-        metrics.put("rightTracks", tracks(track -> track.iou() > 0.5));
-        metrics.put("strayTracks", tracks(TrackEvaluation.TrackScore::stray));
-        metrics.put("unionIou", mean(TrackEvaluation.Result::unionIou));
+        metrics.put("tracks", tracks.size());
+        long right = tracks.stream().filter(track -> track.iou() > 0.5).count();
+        metrics.put("rightTracks", right);
+        metrics.put("strayTracks", tracks.stream().filter(TrackScore::stray).count());
+        metrics.put("unionIou", mean(Result::unionIou));
         meanJ(2).ifPresent(value -> metrics.put("multiObjectJ", value));
         ap.ifPresent(value -> metrics.put("trackAp", value));
         return metrics;
     }
 
-    private int objects() {
-        return results.values().stream()
-                .mapToInt(result -> result.objects().size())
-                .sum();
+    private int sum(ToIntFunction<Result> count) {
+        return results.values().stream().mapToInt(count).sum();
     }
 
-    /** Mean over the clips. */
-    private double mean(ToDoubleFunction<TrackEvaluation.Result> metric) {
+    private double mean(ToDoubleFunction<Result> metric) {
         return results.values().stream().mapToDouble(metric).average().orElseThrow();
     }
 
-    private double firstTrack() {
-        return mean(TrackEvaluation.Result::firstTrackIou);
-    }
-
-    /** Mean over all objects of all clips; 1 where there are none. */
-    private double meanJ() {
-        return meanJ(1).orElse(1);
-    }
-
+    /** Mean over all objects of the clips that have so many. */
     private OptionalDouble meanJ(int fewestObjects) {
         return results.values().stream()
                 .filter(result -> result.objects().size() >= fewestObjects)
@@ -101,56 +97,34 @@ final class ClipScores {
                 .average();
     }
 
-    void print(PrintWriter out) {
-        int width = results.keySet().stream().mapToInt(String::length).reduce(ALL.length(), Math::max);
-        String row = "%-" + width + "s  %6s  %7s  %13s  %9s%n";
-        out.printf(row, "clip", "frames", "objects", "first track J", "objects J");
-        results.forEach((name, result) -> out.printf(
-                row,
-                name,
-                result.frames(),
-                result.objects().size(),
-                rounded(result.firstTrackIou()),
-                rounded(result.meanJ())));
-        int frames = results.values().stream()
-                .mapToInt(TrackEvaluation.Result::frames)
-                .sum();
-        out.printf(row, ALL, frames, objects(), rounded(firstTrack()), rounded(meanJ()));
-        out.println(ofTracks().entrySet().stream()
-                .map(one ->
-                        one.getKey() + " " + (one.getValue() instanceof Double value ? rounded(value) : one.getValue()))
-                .collect(Collectors.joining(", ")));
-        out.printf("%d of %d clips scored%n", results.size(), clips);
+    void print(Terminal terminal) {
+        String label = Terminal.column(results.keySet().stream(), ALL);
+        terminal.printf(label + "  frames  objects  first track J  objects J%n", "clip");
+        String row = label + "  %6d  %7d  %13.3f  %9.3f%n";
+        results.forEach((name, clip) ->
+                terminal.printf(row, name, clip.frames(), clip.objects().size(), clip.firstTrackIou(), clip.meanJ()));
+        int objects = sum(clip -> clip.objects().size());
+        terminal.printf(row, ALL, sum(Result::frames), objects, mean(Result::firstTrackIou), meanJ(1).orElse(1));
+        StringJoiner others = new StringJoiner(", ");
+        ofTracks().forEach((name, value) -> others.add(name + " " + rounded(value)));
+        terminal.printf("%s%n%d of %d clips scored%n", others, results.size(), clips);
     }
 
-    private static String rounded(double value) {
-        return String.format(Locale.ROOT, "%.3f", value);
-    }
-
-    /** The means over all clips. */
-    Map<String, Double> metrics() {
-        Map<String, Double> metrics = new TreeMap<>(Map.of("firstTrackIou", firstTrack(), "meanJ", meanJ()));
-        ofTracks().forEach((name, value) -> metrics.put(name, value.doubleValue()));
-        return metrics;
+    private static Object rounded(Number value) {
+        return value instanceof Double ? String.format(Locale.ROOT, "%.3f", value.doubleValue()) : value;
     }
 
     Map<String, Object> json() {
+        record Row(int frames, int objects, double firstTrackIou, double meanJ) {}
+        Map<String, Row> rows = new LinkedHashMap<>();
+        results.forEach((name, clip) ->
+                rows.put(name, new Row(clip.frames(), clip.objects().size(), clip.firstTrackIou(), clip.meanJ())));
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("clipsScored", results.size());
         json.put("clipsOfTruth", clips);
-        json.put("objects", objects());
-        json.put("firstTrackIou", firstTrack());
-        json.put("meanJ", meanJ());
-        json.putAll(ofTracks());
-        Map<String, Object> each = new LinkedHashMap<>();
-        results.forEach((name, result) -> each.put(
-                name,
-                Map.of(
-                        "frames", result.frames(),
-                        "objects", result.objects().size(),
-                        "firstTrackIou", result.firstTrackIou(),
-                        "meanJ", result.meanJ())));
-        json.put("clips", each);
+        json.put("objects", sum(clip -> clip.objects().size()));
+        json.putAll(metrics());
+        json.put("clips", rows);
         return json;
     }
 }

@@ -3,11 +3,8 @@ package io.flowcut.worker.cli;
 import io.flowcut.worker.config.ConfigKey;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,54 +55,42 @@ final class ConfigCommand extends BaseCommand {
     private boolean json;
 
     @Override
-    public Integer call() {
-        FlowCutConfig effective = config.load(environment());
-        ConfigSchema schema = new ConfigSchema();
-        Predicate<ConfigKey> shown = key -> !common || COMMON.contains(key.key());
-        List<ConfigKey> keys = schema.keys().stream().filter(shown).toList();
-        Map<String, Map<String, Object>> values = schema.sections(effective, shown);
+    void execute() {
+        List<ConfigKey> keys = shown(config.load(environment()));
         if (json) {
-            terminal().json(values);
+            terminal().json(ConfigSchema.sections(keys));
         } else if (markdown) {
-            printTable(keys);
+            printTable(shown(FlowCutConfig.DEFAULT));
         } else {
-            printYaml(keys, values);
+            printYaml(keys);
         }
-        return ExitCode.DONE;
     }
 
-    private void printYaml(List<ConfigKey> keys, Map<String, Map<String, Object>> values) {
-        PrintWriter out = terminal().out();
+    private List<ConfigKey> shown(FlowCutConfig settings) {
+        List<ConfigKey> keys = ConfigSchema.keys(settings);
+        return common ? keys.stream().filter(key -> COMMON.contains(key.key())).toList() : keys;
+    }
+
+    private void printYaml(List<ConfigKey> keys) {
         String section = "";
         for (ConfigKey key : keys) {
             if (!key.section().equals(section)) {
                 section = key.section();
-                out.println(section + ":");
+                println(section + ":");
             }
-            String allowed = key.expected().isEmpty() ? "" : " (" + key.expected() + ")";
-            out.println("  # " + key.description() + allowed);
-            Object value = values.getOrDefault(section, Map.of()).get(key.name());
-            out.println("  " + key.name() + ": " + (value instanceof String text ? quoted(text) : value));
+            println("  # " + key.setting().value() + (key.expected().isEmpty() ? "" : " (" + key.expected() + ")"));
+            // A single-quoted scalar takes every character as it is, except the quote.
+            Object value = key.value() instanceof String text ? "'" + text.replace("'", "''") + "'" : key.value();
+            println("  " + key.name() + ": " + value);
         }
     }
 
-    /** A YAML single-quoted scalar takes every character as it is, except the quote. */
-    private static String quoted(String text) {
-        return "'" + text.replace("'", "''") + "'";
-    }
-
-    private void printTable(List<ConfigKey> keys) {
-        PrintWriter out = terminal().out();
-        out.println("| key | default | allowed | meaning |");
-        out.println("|---|---|---|---|");
-        for (ConfigKey key : keys) {
-            String defaultValue = String.valueOf(key.defaultValue());
-            out.printf(
-                    "| `%s` | %s | %s | %s |%n",
-                    key.key(),
-                    defaultValue.isEmpty() ? "" : "`" + defaultValue + "`",
-                    key.expected().replace("|", "\\|"),
-                    key.description().replace("|", "\\|"));
+    private void printTable(List<ConfigKey> defaults) {
+        printf("| key | default | allowed | meaning |%n|---|---|---|---|%n");
+        for (ConfigKey key : defaults) {
+            String value = key.value().equals("") ? "" : "`" + key.value() + "`";
+            String meaning = key.setting().value().replace("|", "\\|");
+            printf("| `%s` | %s | %s | %s |%n", key.key(), value, key.expected().replace("|", "\\|"), meaning);
         }
     }
 }

@@ -8,34 +8,38 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import picocli.CommandLine.ITypeConverter;
+import org.apache.commons.lang3.StringUtils;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** Where the configuration comes from. */
-public final class ConfigOptions {
+final class ConfigOptions {
     @Mixin
     private Sources sources = new Sources();
 
     @Option(
             names = "--preset",
             paramLabel = "PRESET",
-            converter = PresetName.class,
             description =
                     "best: better masks from SAM 2.1, which takes longer. paper: the paper's method and networks, for a"
                             + " GPU; paper-medium and paper-light are cheaper forms of it. All need a download (docs/models.md)."
                             + " Other settings override the preset.")
-    Preset preset;
+    private Preset preset;
 
-    /** Loads the configuration; what is logged from now on has the format that it names. */
     FlowCutConfig load(Map<String, String> environment) {
         return load(environment, List.of());
     }
 
-    /** With some assignments that win over those of the command line. */
+    /** @param more assignments that win over those of the command line */
     FlowCutConfig load(Map<String, String> environment, List<String> more) {
         return sources.load(environment, preset == null ? Map.of() : preset.settings(), more);
+    }
+
+    static Preset preset(String name) {
+        String allowed = StringUtils.join(Preset.values(), ", ");
+        return Preset.named(name)
+                .orElseThrow(() -> new TypeConversionException(name + " is not allowed; allowed: " + allowed));
     }
 
     /** The options that are the same whatever the presets are. */
@@ -44,7 +48,7 @@ public final class ConfigOptions {
                 names = "--config",
                 paramLabel = "FILE",
                 description = "YAML file with settings, as flowcut config prints it.")
-        Path file;
+        private Optional<Path> file = Optional.empty();
 
         @Option(
                 names = "--set",
@@ -52,23 +56,15 @@ public final class ConfigOptions {
                 description =
                         "One setting; overrides the file and the environment. Repeatable. To see the most useful ones:"
                                 + " flowcut config --common.")
-        List<String> assignments = new ArrayList<>();
+        private List<String> assignments = new ArrayList<>();
 
+        /** Loads the configuration; what is logged from now on has the format that it names. */
         FlowCutConfig load(Map<String, String> environment, Map<String, Object> preset, List<String> more) {
             List<String> all = new ArrayList<>(assignments);
             all.addAll(more);
-            FlowCutConfig config = new ConfigLoader(environment).load(preset, Optional.ofNullable(file), all);
+            FlowCutConfig config = new ConfigLoader(environment).load(preset, file, all);
             Logging.format(config.log());
             return config;
-        }
-    }
-
-    static final class PresetName implements ITypeConverter<Preset> {
-        @Override
-        public Preset convert(String name) {
-            return Preset.named(name)
-                    .orElseThrow(
-                            () -> new TypeConversionException(name + " is not allowed; allowed: " + Preset.names()));
         }
     }
 }

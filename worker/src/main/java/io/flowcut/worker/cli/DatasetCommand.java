@@ -1,18 +1,16 @@
 package io.flowcut.worker.cli;
 
+import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
-import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -76,7 +74,7 @@ final class DatasetCommand extends BaseCommand {
         private TemporalOptions temporal;
 
         @Override
-        public Integer call() throws InterruptedException {
+        void execute() throws InterruptedException {
             Instant started = Instant.now();
             FlowCutConfig settings = config.load(environment());
             for (String source : labels) {
@@ -87,40 +85,35 @@ final class DatasetCommand extends BaseCommand {
             Location folder = Location.of(JobOutput.of(out).uri());
             String dataset = name == null ? new JobOutput(folder).name() : name;
             Job.Kind<AssemblyResult> job = Submissions.assembly(labels, dataset);
-            return run(job, settings, folder.toString(), temporal.services(environment()), output, result -> {
-                output.report(terminal(), () -> print(folder, result), json(result));
-                RunTracking tracking = program().tracking();
-                tracking.record(folder, dataset, result, settings, started).ifPresent(this::note);
-                return ExitCode.DONE;
-            });
+            AssemblyResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
+            output.report(terminal(), json(result), () -> print(folder, result));
+            tracking().record(folder, dataset, result, settings, started).ifPresent(this::note);
         }
 
         private void print(Location folder, AssemblyResult result) {
-            PrintWriter text = terminal().out();
-            result.read().forEach(text::println);
+            result.read().forEach(this::println);
             line("train", result.train());
             line("val", result.val());
             Dropped dropped = result.dropped();
-            text.println("left out: " + dropped.objects().text());
+            println("left out: " + dropped.objects().text());
             printf(
                     "unused segments: %d too far apart, %d without objects, %d that would lack an object,"
                             + " %d duplicates, %d surplus%n",
                     dropped.gap(), dropped.empty(), dropped.partial(), dropped.duplicates(), dropped.surplus());
-            result.warnings().forEach(warning -> text.println("warning: " + warning));
-            text.println("digest: " + result.digest());
-            text.println("card: " + folder.resolve("README.md"));
+            terminal().warn(result.warnings());
+            println("digest: " + result.digest());
+            println("card: " + folder.resolve("README.md"));
         }
 
         private static Map<String, Object> json(AssemblyResult result) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("state", "done");
-            json.put("digest", result.digest());
-            json.put("train", result.train());
-            json.put("val", result.val());
-            json.put("dropped", result.dropped());
-            json.put("read", result.read());
-            json.put("warnings", result.warnings());
-            return json;
+            return ImmutableMap.of(
+                    "state", "done",
+                    "digest", result.digest(),
+                    "train", result.train(),
+                    "val", result.val(),
+                    "dropped", result.dropped(),
+                    "read", result.read(),
+                    "warnings", result.warnings());
         }
 
         private void line(String side, AssemblyResult.Split split) {

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -10,7 +11,6 @@ import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.EmbeddedService;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -62,48 +62,31 @@ final class DemoCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        DemoClip clip = new DemoClip(options());
+        DemoClip clip = new DemoClip(checked(() -> DemoClip.Options.of(seed, frames, objects, size)));
         DemoClipFolder folder = new DemoClipFolder(out.resolve("demo-clip"));
         FlowCutConfig loaded = config.load(environment());
         folder.write(clip);
         LabelJob job = new LabelJob(List.of(folder.frames().toString()), "demo-" + seed);
-        return run(job, loaded, out.toString(), EmbeddedService::new, output, done -> report(folder.masks(), done));
-    }
-
-    private int report(Path truth, LabelJob.Labelled finished) {
-        String video = finished.summary().videos().iterator().next().videoId();
-        TrackEvaluation.Result score =
-                TrackEvaluation.of(truth, out.resolve(OutputNames.MASKS).resolve(video));
-        Runnable inWords = () -> {
-            program().reporter().print(finished.summary(), finished.report());
-            EvaluateCommand.printObjects(terminal(), score);
-        };
-        output.report(terminal(), inWords, result(finished, score));
-        program().reporter().track(finished, StorageConfig.DEFAULT);
-        return LabelReporter.exitCode(finished.summary());
-    }
-
-    private DemoClip.Options options() {
-        try {
-            return DemoClip.Options.of(seed, frames, objects, size);
-        } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private Map<String, Object> result(LabelJob.Labelled finished, TrackEvaluation.Result score) {
+        LabelJob.Labelled finished = run(job, loaded, out.toString(), EmbeddedService::new, output);
         RunSummary summary = finished.summary();
-
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("meanJ", score.meanJ());
-        result.put("perObject", EvaluateCommand.perObject(score));
-        result.put("seed", seed);
-        result.put("frames", summary.counts().frames());
-        result.put("tracks", summary.counts().tracks());
-        result.put("labelledBy", summary.labelledBy());
-        result.put("seconds", summary.seconds());
-        result.put("framesPerSecond", summary.framesPerSecond());
-        result.put("report", finished.report());
-        return result;
+        String video = summary.videos().iterator().next().videoId();
+        TrackEvaluation.Result score = TrackEvaluation.of(
+                folder.masks(), out.resolve(OutputNames.MASKS).resolve(video));
+        Map<String, Object> json = ImmutableMap.of(
+                "meanJ", score.meanJ(),
+                "perObject", EvaluateCommand.perObject(score),
+                "seed", seed,
+                "frames", summary.counts().frames(),
+                "tracks", summary.counts().tracks(),
+                "labelledBy", summary.labelledBy(),
+                "seconds", summary.seconds(),
+                "framesPerSecond", summary.framesPerSecond(),
+                "report", finished.report());
+        output.report(terminal(), json, () -> {
+            reporter(output).print(summary, finished.report());
+            EvaluateCommand.printObjects(terminal(), score);
+        });
+        reporter(output).track(finished, StorageConfig.DEFAULT);
+        return ExitCode.of(summary.state());
     }
 }

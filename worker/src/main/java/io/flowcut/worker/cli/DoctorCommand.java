@@ -67,9 +67,9 @@ final class DoctorCommand extends BaseCommand {
             Cuda cuda = Cuda.ofThisMachine();
             return cuda.obstacle().map(why -> "not usable: " + why).orElse(cuda.describe());
         });
-        Engines.ALL.forEach(
-                name -> check(name, () -> engine(engines, name, loaded.models().device())));
-        NetworkChecks networks = new NetworkChecks(loaded);
+        String device = loaded.models().device();
+        Engines.ALL.forEach(name -> check(name, () -> engine(engines, name, device)));
+        NetworkChecks networks = new NetworkChecks(loaded, loaded.models().open());
         check("CUDA operators", networks::operators);
         check("Temporal", this::temporal);
         check("storage", () -> storage(loaded.storage()));
@@ -84,17 +84,14 @@ final class DoctorCommand extends BaseCommand {
 
     /** Prints the line at once, since a service that does not answer takes its time. */
     private void check(String name, Supplier<String> probe) {
-        boolean ok = true;
-        String detail;
+        Check check;
         try {
-            detail = probe.get();
+            check = new Check(name, true, Redaction.of(probe.get()));
         } catch (FlowCutException | TrackingException e) {
-            ok = false;
-            detail = String.valueOf(e.getMessage());
+            check = new Check(name, false, Redaction.of(String.valueOf(e.getMessage())));
         }
-        Check check = new Check(name, ok, Redaction.of(detail));
         checks.add(check);
-        printf("%-6s  %-14s  %s%n", ok ? "ok" : "FAILED", name, check.detail());
+        printf("%-6s  %-14s  %s%n", check.ok() ? "ok" : "FAILED", name, check.detail());
     }
 
     private static String java(Versions versions) {

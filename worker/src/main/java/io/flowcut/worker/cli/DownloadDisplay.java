@@ -26,13 +26,10 @@ final class DownloadDisplay implements AutoCloseable {
             if (terminal.interactive()) {
                 bar = Optional.of(ProgressDisplay.bar(file, " MB", MEGABYTE));
             } else {
-                terminal.err().println("fetching " + file + (size > 0 ? ", " + size / MEGABYTE + " MB" : ""));
+                terminal.say("fetching " + file + (size > 0 ? ", " + size / MEGABYTE + " MB" : ""));
             }
         }
-        bar.ifPresent(shown -> {
-            shown.maxHint(size);
-            shown.stepTo(done);
-        });
+        bar.ifPresent(shown -> shown.maxHint(size).stepTo(done));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.flowcut.worker.cli;
 
+import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
-import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -38,9 +38,9 @@ final class EvaluateCommand extends BaseCommand {
     }
 
     /** J by the label of each object, for {@code --json}. */
-    static Map<String, Double> perObject(TrackEvaluation.Result found) {
-        Map<String, Double> perObject = new LinkedHashMap<>();
-        found.objects().forEach(score -> perObject.put(String.valueOf(score.object()), score.meanJ()));
+    static Map<Integer, Double> perObject(TrackEvaluation.Result found) {
+        Map<Integer, Double> perObject = new LinkedHashMap<>();
+        found.objects().forEach(score -> perObject.put(score.object(), score.meanJ()));
         return perObject;
     }
 
@@ -88,52 +88,35 @@ final class EvaluateCommand extends BaseCommand {
         private OutputOptions.Json json;
 
         @Override
-        public Integer call() {
+        void execute() {
             if (!MaskFolder.isOne(truth) && Files.isDirectory(truth)) {
                 ClipScores scores = new ClipScores(DatasetFinder.clips(truth), predicted);
-                scores.print(terminal().out());
-                if (json.wanted) {
-                    terminal().json(scores.json());
-                }
-                track(new Evaluation("tracks", truth, predicted, scores.metrics()));
-                return ExitCode.DONE;
+                scores.print(terminal());
+                json.print(terminal(), scores.json());
+                track("tracks", truth, predicted, scores.metrics());
+                return;
             }
             TrackEvaluation.Result found = TrackEvaluation.of(truth, predicted);
-            print(found);
-            // MLflow takes few characters in a key.
-            String video = Location.of(predicted).name().replaceAll("[^A-Za-z0-9_-]", "_");
-            Map<String, Double> metrics = Map.of(
+            printf("%d frames with truth%n", found.frames());
+            Object best = found.bestTrack().isPresent() ? found.bestTrack().getAsInt() : "none";
+            printf("best single track: IoU %.3f (track %s)%n", found.bestTrackIou(), best);
+            printf("all tracks: IoU %.3f%n", found.allTracksIou());
+            printObjects(terminal(), found);
+            Map<String, Double> metrics = ImmutableMap.of(
                     "bestTrackIou", found.bestTrackIou(),
                     "firstTrackIou", found.firstTrackIou(),
                     "allTracksIou", found.allTracksIou(),
                     "meanJ", found.meanJ());
-            track(new Evaluation("video/" + video, truth, predicted, metrics));
-            return ExitCode.DONE;
-        }
-
-        private void print(TrackEvaluation.Result found) {
-            String best = found.bestTrack().isPresent()
-                    ? String.valueOf(found.bestTrack().getAsInt())
-                    : "none";
-            terminal().printf("%d frames with truth%n", found.frames());
-            terminal().printf("best single track: IoU %.3f (track %s)%n", found.bestTrackIou(), best);
-            terminal().printf("all tracks: IoU %.3f%n", found.allTracksIou());
-            printObjects(terminal(), found);
-            if (json.wanted) {
-                Map<String, Object> result = new LinkedHashMap<>();
-                result.put("frames", found.frames());
-                result.put("bestTrackIou", found.bestTrackIou());
-                result.put("firstTrackIou", found.firstTrackIou());
-                result.put("allTracksIou", found.allTracksIou());
-                result.put("meanJ", found.meanJ());
-                result.put("perObject", perObject(found));
-                Map<String, Integer> assigned = new LinkedHashMap<>();
-                for (TrackEvaluation.ObjectScore score : found.objects()) {
-                    score.track().ifPresent(track -> assigned.put(String.valueOf(score.object()), track));
-                }
-                result.put("trackOfObject", assigned);
-                terminal().json(result);
-            }
+            Map<Integer, Integer> assigned = new LinkedHashMap<>();
+            found.objects().forEach(score -> score.track().ifPresent(track -> assigned.put(score.object(), track)));
+            Map<String, Object> result = new LinkedHashMap<>(Map.of("frames", found.frames()));
+            result.putAll(metrics);
+            result.put("perObject", perObject(found));
+            result.put("trackOfObject", assigned);
+            json.print(terminal(), result);
+            // MLflow takes few characters in a key.
+            String video = Location.of(predicted).name().replaceAll("[^A-Za-z0-9_-]", "_");
+            track("video/" + video, truth, predicted, metrics);
         }
     }
 }

@@ -1,10 +1,11 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
+import io.flowcut.activities.evaluation.davis.DavisEvaluator.Task;
 import io.flowcut.activities.evaluation.davis.DavisResult;
+import io.flowcut.activities.evaluation.davis.DavisResult.Sequence;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
-import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,70 +89,55 @@ final class EvaluateDavisCommand extends BaseCommand {
     private MetricsOutput output;
 
     @Override
-    public Integer call() {
-        if (year != 2016 && year != 2017) {
-            throw misused("--year: " + year + " is not allowed; allowed: 2016, 2017");
-        }
-        if (year == 2016 ? semiSupervised : sheet.isPresent()) {
-            throw misused((year == 2016 ? "--semi-supervised" : "--sheet") + " does not go with --year " + year);
-        }
-        if (maxProposals < 1 || maxProposals > 254) {
-            throw misused("--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
-        }
+    void execute() {
+        require(year == 2016 || year == 2017, "--year: " + year + " is not allowed; allowed: 2016, 2017");
+        require(year == 2017 || !semiSupervised, "--semi-supervised does not go with --year 2016");
+        require(year == 2016 || sheet.isEmpty(), "--sheet does not go with --year 2017");
+        boolean fitsPalette = maxProposals >= 1 && maxProposals <= 254;
+        require(fitsPalette, "--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         if (year == 2016) {
             SingleObjectScores scores = new SingleObjectScores(DatasetFinder.davis2016(truth, split.name()), found);
             scores.print(terminal());
-            sheet.ifPresent(scores::draw);
+            sheet.ifPresent(scores::drawWorstFrames);
             output.write(scores.json(), terminal());
-            track(new Evaluation("davis2016", truth, found, scores.metrics()));
-            return ExitCode.DONE;
+            track("davis2016", truth, found, scores.metrics());
+            return;
         }
-        List<Clip> sequences = DatasetFinder.davis(
-                truth,
-                semiSupervised ? DatasetFinder.SEMI_SUPERVISED : DatasetFinder.UNSUPERVISED,
-                split.name().orElse("val"));
-
-        DavisEvaluator.Task task =
-                semiSupervised ? DavisEvaluator.Task.SEMI_SUPERVISED : DavisEvaluator.Task.UNSUPERVISED;
+        var layout = semiSupervised ? DatasetFinder.SEMI_SUPERVISED : DatasetFinder.UNSUPERVISED;
+        List<Clip> sequences = DatasetFinder.davis(truth, layout, split.name().orElse("val"));
+        Task task = semiSupervised ? Task.SEMI_SUPERVISED : Task.UNSUPERVISED;
         DavisResult result = new DavisEvaluator(task, maxProposals).evaluate(sequences, found);
         print(result);
         output.write(json(result), terminal());
-        track(new Evaluation(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.metrics()));
-        return ExitCode.DONE;
+        track(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.metrics());
     }
 
     private void print(DavisResult result) {
-        String all = "all objects";
-        int width =
-                result.sequences().stream().mapToInt(one -> one.name().length()).reduce(all.length(), Math::max);
-        String label = "%-" + width + "s %7s";
-        Terminal table = terminal();
+        String label = Terminal.column(result.sequences().stream().map(Sequence::name), "all objects") + " %7s";
         Map<String, Double> total = result.metrics();
-        table.row(label.formatted("sequence", "objects"), 8, total.keySet());
+        terminal().row(label.formatted("sequence", "objects"), 8, total.keySet());
         int objects = 0;
-        for (DavisResult.Sequence sequence : result.sequences()) {
-            int own = sequence.objects().size();
-            table.row(
-                    label.formatted(sequence.name(), own), 8, sequence.metrics().values());
-            objects += own;
+        for (Sequence sequence : result.sequences()) {
+            String own = label.formatted(sequence.name(), sequence.objects().size());
+            terminal().row(own, 8, sequence.metrics().values());
+            objects += sequence.objects().size();
         }
-        table.row(label.formatted(all, objects), 8, total.values());
+        terminal().row(label.formatted("all objects", objects), 8, total.values());
     }
 
     /** The metrics under their official names: global ones at the top, then per sequence and object. */
     private static Map<String, Object> json(DavisResult result) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("task", result.task() == DavisEvaluator.Task.UNSUPERVISED ? "unsupervised" : "semi-supervised");
-        Map<String, Object> global = finite(result.metrics());
-        json.putAll(global);
-        json.put("global", global);
+        json.put("task", result.task() == Task.UNSUPERVISED ? "unsupervised" : "semi-supervised");
+        json.putAll(finite(result.metrics()));
+        json.put("global", finite(result.metrics()));
         Map<String, Object> sequences = new LinkedHashMap<>();
         result.sequences().forEach(sequence -> sequences.put(sequence.name(), sequence(sequence)));
         json.put("sequences", sequences);
         return json;
     }
 
-    private static Map<String, Object> sequence(DavisResult.Sequence sequence) {
+    private static Map<String, Object> sequence(Sequence sequence) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("frames", sequence.frames());
         json.put("framesEvaluated", sequence.framesEvaluated());
@@ -166,12 +152,8 @@ final class EvaluateDavisCommand extends BaseCommand {
             entry.put("officialKey", sequence.name() + "_" + (objects.size() + 1));
             entry.put("gtObject", object.truth());
             entry.put("predObject", object.found());
-            entry.put("J-Mean", object.region().mean());
-            entry.put("J-Recall", object.region().recall());
-            entry.put("J-Decay", object.region().decay());
-            entry.put("F-Mean", object.contour().mean());
-            entry.put("F-Recall", object.contour().recall());
-            entry.put("F-Decay", object.contour().decay());
+            entry.putAll(DavisResult.metrics(List.of(object)));
+            entry.remove("J&F-Mean");
             entry.put("J-perFrame", object.regionPerFrame());
             entry.put("F-perFrame", object.contourPerFrame());
             objects.add(entry);

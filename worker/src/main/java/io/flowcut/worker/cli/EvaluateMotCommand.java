@@ -3,7 +3,6 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.mot.MotEvaluator;
 import io.flowcut.activities.evaluation.mot.MotOptions;
-import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,49 +84,32 @@ final class EvaluateMotCommand extends BaseCommand {
     private MetricsOutput output;
 
     @Override
-    public Integer call() {
-        MotOptions options = new MotOptions(
-                masks,
-                centres,
-                category,
-                truthCategories,
-                checked("--gt-first-frame", truthFirstFrame),
-                checked("--pred-first-frame", predictedFirstFrame));
+    void execute() {
+        truthFirstFrame.ifPresent(first -> checkFirstFrame("--gt-first-frame", first));
+        predictedFirstFrame.ifPresent(first -> checkFirstFrame("--pred-first-frame", first));
+        MotOptions options =
+                new MotOptions(masks, centres, category, truthCategories, truthFirstFrame, predictedFirstFrame);
         MotEvaluator.Result result = new MotEvaluator(predicted, options).evaluate(truth);
         Map<String, Number> combined = result.combined().metrics();
         Map<String, Map<String, Number>> sequences = new LinkedHashMap<>();
         result.sequences().forEach((name, scores) -> sequences.put(name, scores.metrics()));
         String kind = result.masks() ? "masks" : "boxes";
-        print(kind, sequences, combined);
+        String label = Terminal.column(sequences.keySet().stream(), "all sequences");
+        terminal().row(label.formatted(kind), 7, combined.keySet());
+        sequences.forEach((name, metrics) -> terminal().row(label.formatted(name), 7, metrics.values()));
+        terminal().row(label.formatted("all sequences"), 7, combined.values());
         result.notes().forEach(this::note);
 
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("scored", kind);
+        Map<String, Object> json = new LinkedHashMap<>(Map.of("scored", kind));
         json.putAll(combined);
         json.put("sequences", sequences);
         output.write(json, terminal());
 
-        Map<String, Double> metrics = new LinkedHashMap<>();
-        combined.forEach((name, value) -> metrics.put(name, value.doubleValue()));
         Path labels = predicted.resolve(OutputNames.ANNOTATIONS);
-        track(new Evaluation(
-                result.masks() ? "mots" : "mot", truth, Files.isRegularFile(labels) ? labels : predicted, metrics));
-        return ExitCode.DONE;
+        track(result.masks() ? "mots" : "mot", truth, Files.isRegularFile(labels) ? labels : predicted, combined);
     }
 
-    private Optional<Integer> checked(String option, Optional<Integer> first) {
-        if (first.isPresent() && first.get() != 0 && first.get() != 1) {
-            throw misused(option + ": " + first.get() + " is neither 0 nor 1");
-        }
-        return first;
-    }
-
-    private void print(String kind, Map<String, Map<String, Number>> sequences, Map<String, Number> combined) {
-        String all = "all sequences";
-        String first =
-                "%-" + sequences.keySet().stream().mapToInt(String::length).reduce(all.length(), Math::max) + "s";
-        terminal().row(first.formatted(kind), 7, combined.keySet());
-        sequences.forEach((name, metrics) -> terminal().row(first.formatted(name), 7, metrics.values()));
-        terminal().row(first.formatted(all), 7, combined.values());
+    private void checkFirstFrame(String option, int first) {
+        require(first == 0 || first == 1, option + ": " + first + " is neither 0 nor 1");
     }
 }

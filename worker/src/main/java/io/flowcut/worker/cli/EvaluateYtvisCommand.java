@@ -3,7 +3,6 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.formats.vis.VisFile;
-import io.flowcut.worker.experiments.Evaluation;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -42,7 +41,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
     private MetricsOutput output;
 
     @Override
-    public Integer call() {
+    void execute() {
         VisFile annotations = VisFile.open(truth);
         VisFile results = VisFile.openResults(found, annotations);
         YtvisEvaluator.Result result = new YtvisEvaluator().evaluate(annotations, results);
@@ -52,8 +51,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
         result.classAgnostic().summary().forEach((name, value) -> metrics.put("agnostic/" + name, value));
         // -1 stands for a metric without any ground-truth object.
         metrics.values().removeIf(value -> value < 0);
-        track(new Evaluation("ytvis", truth, found, metrics));
-        return ExitCode.DONE;
+        track("ytvis", truth, found, metrics);
     }
 
     private void print(YtvisEvaluator.Result result, VisFile annotations) {
@@ -81,8 +79,8 @@ final class EvaluateYtvisCommand extends BaseCommand {
         json.put("results", result.results());
         json.putAll(result.classAware().summary());
         Map<String, Object> aware = json(result.classAware());
-        Map<String, Object> perCategory = new LinkedHashMap<>();
-        result.perCategory().forEach((id, values) -> perCategory.put(String.valueOf(id), values.summary()));
+        Map<Object, Object> perCategory = new LinkedHashMap<>();
+        result.perCategory().forEach((id, values) -> perCategory.put(id, values.summary()));
         aware.put("perCategory", perCategory);
         json.put("useCats1", aware);
         json.put("useCats0", json(result.classAgnostic()));

@@ -1,7 +1,5 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.workflows.error.ErrorType;
-
 /** Exit codes of the program. A stopped run exits with 128 plus the signal. */
 public final class ExitCode {
     public static final int DONE = 0;
@@ -11,8 +9,8 @@ public final class ExitCode {
 
     private ExitCode() {}
 
-    /** A wrong configuration is a usage error; everything else is a failure. */
-    static int of(ErrorType type) {
-        return type == ErrorType.CONFIG ? USAGE : FAILED;
+    /** Of a job that has finished in the state {@code done} or {@code doneWithSkippedVideos}. */
+    static int of(String state) {
+        return state.equals("done") ? DONE : DONE_WITH_SKIPPED_VIDEOS;
     }
 }

@@ -66,7 +66,6 @@ import picocli.CommandLine.Parameters;
             "  flowcut export DAVIS --split train --format ytvis --out davis-train.json"
         })
 final class ExportCommand extends BaseCommand {
-
     @Parameters(paramLabel = "PATH", description = "A folder that flowcut label wrote, also in S3, or another dataset.")
     private String given;
 
@@ -136,17 +135,15 @@ final class ExportCommand extends BaseCommand {
     private List<String> lines = new ArrayList<>();
 
     @Override
-    public Integer call() throws InterruptedException {
-        if (every < 1) {
-            throw misused("--every: " + every + " is not a number of frames");
-        }
-        if (complete && !format.consistsOfFrames()) {
-            throw misused("--complete: " + format + " consists of tracks, and cannot leave frames out");
-        }
+    void execute() throws InterruptedException {
+        require(every >= 1, "--every: " + every + " is not a number of frames");
+        require(
+                !complete || format.consistsOfFrames(),
+                "--complete: " + format + " consists of tracks, and cannot leave frames out");
         TableOptions table = TableOptions.of(scale, frameRate, zones, lines);
-        if (format != ExportFormat.table && !table.equals(TableOptions.NONE)) {
-            throw misused("--scale, --frame-rate, --zone and --line are for --format table");
-        }
+        require(
+                format == ExportFormat.table || table.equals(TableOptions.NONE),
+                "--scale, --frame-rate, --zone and --line are for --format table");
         Location source = place(given);
         Location target = place(out);
         // Exports without images between disks need no settings, and so do not fail on wrong ones.
@@ -158,7 +155,6 @@ final class ExportCommand extends BaseCommand {
             }
             export(source, target, table, files, work.path());
         }
-        return ExitCode.DONE;
     }
 
     private FlowCutConfig config() {
@@ -176,13 +172,12 @@ final class ExportCommand extends BaseCommand {
                 .map(path -> Location.of(Files.isDirectory(path) ? path : path.resolveSibling("")))
                 .orElse(source);
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
-        Optional<LabelRun> run = source.path().isPresent()
-                ? folder.path()
-                        .filter(any -> DatasetFinder.isLabels(source.path().get()))
-                        .flatMap(LabelRun::in)
-                : Optional.of(LabelRun.read(new LabelFiles(files), folder.uri()));
         Path path = source.path().orElse(work.resolve(OutputNames.ANNOTATIONS));
-        if (source.path().isEmpty()) {
+        Optional<LabelRun> run;
+        if (source.path().isPresent()) {
+            run = DatasetFinder.isLabels(path) ? folder.path().flatMap(LabelRun::in) : Optional.empty();
+        } else {
+            run = Optional.of(LabelRun.read(new LabelFiles(files), folder.uri()));
             files.copy(folder.resolve(OutputNames.ANNOTATIONS), Location.of(path));
         }
         DatasetPart dataset = new DatasetPart(
@@ -193,13 +188,10 @@ final class ExportCommand extends BaseCommand {
         }
         if (complete) {
             dataset.keepCompleteFrames();
-        }
-        if (complete && dataset.videos().isEmpty()) {
-            throw FlowCutException.badInput(
-                    source,
-                    waiting > 0
-                            ? "no frame is complete yet"
-                            : "no frame is marked as complete; flowcut review --serve marks them");
+            if (dataset.videos().isEmpty()) {
+                String unmarked = "no frame is marked as complete; flowcut review --serve marks them";
+                throw FlowCutException.badInput(source, waiting > 0 ? "no frame is complete yet" : unmarked);
+            }
         }
         Export export = new Export(dataset, files, target, every, table, reader -> {
             String store = run.isPresent() ? folder.toString() : work.toString();
@@ -209,10 +201,10 @@ final class ExportCommand extends BaseCommand {
         });
         long objects = format.write(export);
         int videos = dataset.videos().size();
-        terminal().printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, target);
+        printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, target);
         PolygonLoss loss = export.loss();
         if (loss.polygons() > 0) {
-            terminal().printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
+            printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
         if (!complete

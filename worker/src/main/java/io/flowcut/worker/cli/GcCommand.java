@@ -4,13 +4,12 @@ import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.RunManifest;
-import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.Job;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,61 +62,48 @@ final class GcCommand extends BaseCommand {
     private ConfigOptions config;
 
     @Override
-    public Integer call() {
-        FlowCutConfig effective = config.load(environment());
-        boolean configured = !effective.storage().uri().isBlank();
-        if (!configured && out.isEmpty()) {
-            throw misused("which store? give an output folder, or --set storage.uri");
-        }
-        if (!(days >= 0 && days <= 36_500)) {
-            throw misused("--older-than: " + days + " is not allowed; allowed: 0 to 36500 days");
-        }
+    void execute() {
+        StorageConfig settings = config.load(environment()).storage();
+        boolean configured = !settings.uri().isBlank();
+        require(configured || !out.isEmpty(), "which store? give an output folder, or --set storage.uri");
+        require(days >= 0 && days <= 36_500, "--older-than: " + days + " is not allowed; allowed: 0 to 36500 days");
         String ownStore = configured ? "" : Job.defaultStore(out);
-        if (!configured && Location.of(ownStore).path().filter(Files::notExists).isPresent()) {
-            throw misused(out + ": there is no artifact store in this folder");
-        }
-        try (Storage storage = new Storage(effective.storage().options(ownStore))) {
-            return collect(new Garbage(storage.artifacts()));
+        boolean found = configured
+                || Location.of(ownStore).path().filter(Files::notExists).isEmpty();
+        require(found, out + ": there is no artifact store in this folder");
+        try (Storage storage = new Storage(settings.options(ownStore))) {
+            collect(new Garbage(storage.artifacts()));
         }
     }
 
-    private Integer collect(Garbage garbage) {
+    private void collect(Garbage garbage) {
         List<byte[]> kept = new ArrayList<>();
         List<String> unknown = new ArrayList<>(forgotten);
-        for (Map.Entry<String, byte[]> entry : garbage.manifests().entrySet()) {
-            Optional<String> output =
-                    RunManifest.read(entry.getKey(), entry.getValue()).map(RunManifest::output);
+        garbage.manifests().forEach((key, manifest) -> {
+            Optional<String> output = RunManifest.read(key, manifest).map(RunManifest::output);
             boolean forget = output.isPresent() && unknown.removeIf(given -> isSame(given, output.get()));
             if (!forget) {
-                kept.add(entry.getValue());
+                kept.add(manifest);
             } else if (!dryRun) {
-                garbage.forget(entry.getKey());
+                garbage.forget(key);
             }
-        }
+        });
         if (!unknown.isEmpty()) {
             throw misused("--forget: " + unknown.get(0) + ": no run into this folder is known here");
         }
-        Duration grace = Duration.ofSeconds(Math.round(days * 86_400));
-        print(garbage.collect(kept, grace, dryRun), kept.size());
-        return ExitCode.DONE;
+        Garbage.Collected removed = garbage.collect(kept, Duration.ofSeconds(Math.round(days * 86_400)), dryRun);
+        if (json) {
+            record Result(boolean dryRun, int runs, int keys, int objects, long bytes) {}
+            terminal().json(new Result(dryRun, kept.size(), removed.keys(), removed.objects(), removed.bytes()));
+        } else {
+            String action = dryRun ? "would remove" : "removed";
+            printf(
+                    "%s %d objects (%.1f MB) and %d keys; %d runs are kept%n",
+                    action, removed.objects(), removed.bytes() / 1e6, removed.keys(), kept.size());
+        }
     }
 
     private static boolean isSame(String given, String output) {
         return Location.of(given).uri().replaceFirst("/$", "").equals(output.replaceFirst("/$", ""));
-    }
-
-    private void print(Garbage.Collected collected, int runs) {
-        if (json) {
-            record Result(boolean dryRun, int runs, int keys, int objects, long bytes) {}
-            terminal().json(new Result(dryRun, runs, collected.keys(), collected.objects(), collected.bytes()));
-            return;
-        }
-        printf(
-                "%s %d objects (%.1f MB) and %d keys; %d runs are kept%n",
-                dryRun ? "would remove" : "removed",
-                collected.objects(),
-                collected.bytes() / 1e6,
-                collected.keys(),
-                runs);
     }
 }

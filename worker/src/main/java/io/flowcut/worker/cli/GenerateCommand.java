@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
@@ -7,7 +8,6 @@ import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.GenerateRun;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -65,59 +65,44 @@ final class GenerateCommand extends BaseCommand {
     private OutputOptions output;
 
     @Override
-    public Integer call() {
-        GeneratedVideos.Clips generated = clips();
-        if (Location.of(out).path().isEmpty()) {
-            throw misused("--out: " + out + " is not a folder on this machine");
-        }
+    void execute() {
+        GeneratedVideos.Clips generated = checked(this::clips);
+        require(Location.of(out).path().isPresent(), "--out: " + out + " is not a folder on this machine");
         Path folder = Path.of(out).toAbsolutePath().normalize();
-        String folderName = Objects.toString(folder.getFileName(), "clips");
-        String dataset = name == null ? folderName : name;
+        String dataset = name == null ? Objects.toString(folder.getFileName(), "clips") : name;
         RunSummary summary =
                 new GenerateRun(this::progress).run(generated, folder, dataset, config.load(environment()));
-        output.report(terminal(), () -> print(summary, folder), result(summary, folder));
-        return ExitCode.DONE;
+        Counts counts = summary.counts();
+        Map<String, Object> json = ImmutableMap.of(
+                "state", summary.state(),
+                "videos", counts.videos(),
+                "frames", counts.frames(),
+                "tracks", counts.tracks(),
+                "segments", counts.segments(),
+                "seconds", summary.seconds(),
+                "digest", summary.digests().dataset(),
+                "folder", folder.toString());
+        output.report(terminal(), json, () -> {
+            printf(
+                    "generated %d clips: %d frames, %d tracks, %d segments in %.1f s%n",
+                    counts.videos(), counts.frames(), counts.tracks(), counts.segments(), summary.seconds());
+            println("frames: " + folder.resolve("frames"));
+        });
     }
 
     private void progress(int done) {
         if (!output.quiet && done % Math.max(1, clips / 10) == 0) {
-            terminal().err().println(done + " of " + clips + " clips");
+            terminal().say(done + " of " + clips + " clips");
         }
-    }
-
-    private void print(RunSummary summary, Path folder) {
-        Counts counts = summary.counts();
-        printf(
-                "generated %d clips: %d frames, %d tracks, %d segments in %.1f s%n",
-                counts.videos(), counts.frames(), counts.tracks(), counts.segments(), summary.seconds());
-        printf("frames: %s%n", folder.resolve("frames"));
     }
 
     private GeneratedVideos.Clips clips() {
         Matcher range = RANGE.matcher(objects);
-        if (!range.matches()) {
-            throw misused("--objects: " + objects + " is not a number or a range; expected N or N-M, such as 1-3");
-        }
+        require(
+                range.matches(),
+                "--objects: " + objects + " is not a number or a range; expected N or N-M, such as 1-3");
         int fewest = Integer.parseInt(range.group(1));
         int most = range.group(2) == null ? fewest : Integer.parseInt(range.group(2));
-        try {
-            DemoClip.Options like = DemoClip.Options.of(seed, frames, fewest, size);
-            return new GeneratedVideos.Clips(seed, clips, fewest, most, like);
-        } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static Map<String, Object> result(RunSummary summary, Path folder) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("state", summary.state());
-        result.put("videos", summary.counts().videos());
-        result.put("frames", summary.counts().frames());
-        result.put("tracks", summary.counts().tracks());
-        result.put("segments", summary.counts().segments());
-        result.put("seconds", summary.seconds());
-        result.put("digest", summary.digests().dataset());
-        result.put("folder", folder.toString());
-        return result;
+        return new GeneratedVideos.Clips(seed, clips, fewest, most, DemoClip.Options.of(seed, frames, fewest, size));
     }
 }

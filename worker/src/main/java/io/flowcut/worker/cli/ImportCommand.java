@@ -55,7 +55,7 @@ final class ImportCommand extends BaseCommand {
     private ConfigOptions config;
 
     @Override
-    public Integer call() {
+    void execute() {
         CvatImport read = new CvatImport(file)
                 .with(CvatImport.Option.CLASSES, classes)
                 .with(CvatImport.Option.APPROVE, approve)
@@ -81,6 +81,5 @@ final class ImportCommand extends BaseCommand {
                         + ", so they count as deleted");
             }
         }
-        return ExitCode.DONE;
     }
 }

@@ -9,9 +9,6 @@ import picocli.CommandLine.Parameters;
 
 /** A command that tells a running job something. */
 abstract class JobCommand extends BaseCommand {
-    private final BiConsumer<Jobs, String> action;
-    private final String told;
-
     @Parameters(paramLabel = "JOB", description = "Id of the job, as flowcut submit printed it.")
     private String job;
 
@@ -21,13 +18,7 @@ abstract class JobCommand extends BaseCommand {
     @Mixin
     private TemporalOptions temporal;
 
-    JobCommand(BiConsumer<Jobs, String> action, String told) {
-        this.action = action;
-        this.told = told;
-    }
-
-    @Override
-    public final Integer call() {
+    final void tell(BiConsumer<Jobs, String> action, String told) {
         try (RemoteService service = temporal.connect(environment())) {
             action.accept(new Jobs(service.client()), job);
         }
@@ -35,22 +26,23 @@ abstract class JobCommand extends BaseCommand {
             record Result(String job, String told) {}
             terminal().json(new Result(job, told));
         } else {
-            terminal().out().println(job + ": " + told);
+            println(job + ": " + told);
         }
-        return ExitCode.DONE;
     }
 
     @Command(name = "pause", description = "Pause a job: no further step starts until it is resumed.")
     static final class Pause extends JobCommand {
-        Pause() {
-            super(Jobs::pause, "pausing; running steps are finished");
+        @Override
+        void execute() {
+            tell(Jobs::pause, "pausing; running steps are finished");
         }
     }
 
     @Command(name = "resume", description = "Resume a paused job.")
     static final class Resume extends JobCommand {
-        Resume() {
-            super(Jobs::resume, "goes on");
+        @Override
+        void execute() {
+            tell(Jobs::resume, "goes on");
         }
     }
 
@@ -62,15 +54,17 @@ abstract class JobCommand extends BaseCommand {
                 "Finished steps are kept, and submitting the job again resumes from them."
             })
     static final class Cancel extends JobCommand {
-        Cancel() {
-            super(Jobs::cancel, "is being cancelled; running steps stop after their batch");
+        @Override
+        void execute() {
+            tell(Jobs::cancel, "is being cancelled; running steps stop after their batch");
         }
     }
 
     @Command(name = "retry-failed", description = "Run the failed videos of a job once more before it ends.")
     static final class RetryFailed extends JobCommand {
-        RetryFailed() {
-            super(Jobs::retryFailed, "will run its failed videos once more");
+        @Override
+        void execute() {
+            tell(Jobs::retryFailed, "will run its failed videos once more");
         }
     }
 }

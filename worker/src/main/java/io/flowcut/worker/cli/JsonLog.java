@@ -1,7 +1,6 @@
 package io.flowcut.worker.cli;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
@@ -10,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.logging.Formatter;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Logback's JSON lines, with the arguments filled into {@code message}: collectors show that field, and fill no templates. */
 final class JsonLog extends JsonEncoder {
@@ -27,10 +25,14 @@ final class JsonLog extends JsonEncoder {
 
     /** The line, with its end, of something that is not said through a logger. */
     static String line(String logger, Level level, String message, @Nullable Throwable thrown) {
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        LoggingEvent event =
-                new LoggingEvent(JsonLog.class.getName(), context.getLogger(logger), level, message, thrown, null);
+        LoggingEvent event = new LoggingEvent(
+                JsonLog.class.getName(), Logging.CONTEXT.getLogger(logger), level, message, thrown, null);
         return new String(new JsonLog().encode(event), StandardCharsets.UTF_8);
+    }
+
+    /** The line of something that a command says. */
+    static String info(String message) {
+        return line(Logging.OURS, Level.INFO, message, null);
     }
 
     /** The same lines for the libraries that use java.util.logging, such as gRPC and OpenTelemetry. */

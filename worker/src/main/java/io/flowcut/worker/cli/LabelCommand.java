@@ -10,7 +10,6 @@ import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,48 +78,30 @@ class LabelCommand extends BaseCommand {
 
     @Override
     public final Integer call() {
-        LabelJob job =
-                new LabelJob(videos.inputs(), videos.name().orElseGet(() -> new JobOutput(Location.of(out)).name()));
-        FlowCutConfig loaded = loadWithModel(
-                config,
-                Stream.concat(videos.settings().stream(), settings().stream()).toList(),
-                storage -> Job.store(storage, out));
-
+        LabelJob job = new LabelJob(videos.inputs, videos.name.orElseGet(() -> new JobOutput(Location.of(out)).name()));
+        List<String> assignments = videos.settings();
+        assignments.addAll(settings());
+        FlowCutConfig loaded = loadWithModel(config, assignments, storage -> Job.store(storage, out));
         if (learns(loaded)) {
-            if (preview) {
-                throw misused(
-                        "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
-            }
+            require(
+                    !preview,
+                    "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
             loaded.training().checkSizes();
-            return run(
-                    new LearningJob(job.inputs(), job.name(), out),
-                    loaded,
-                    out,
-                    temporal.services(environment()),
-                    output,
-                    learned -> program().reporter().report(learned, output));
+            LearningJob learning = new LearningJob(job.inputs(), job.name(), out);
+            return reporter(output).report(run(learning, loaded, out, temporal.services(environment()), output));
         }
         if (preview) {
-            return preview(new PreviewJob(job), loaded);
-        }
-        return run(job, loaded, out, temporal.services(environment()), output, labelled -> {
-            if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
-                note(VideoOptions.NOT_EVERY_INSTANCE);
+            // With a store and scratch of its own, since results that are reused would say nothing of the time.
+            try (WorkFolder work = new WorkFolder()) {
+                FlowCutConfig fresh = loaded.with(loaded.storage().in(work.path()));
+                String folder = Location.of(out).resolve("preview").toString();
+                return reporter(output).report(run(new PreviewJob(job), fresh, folder, EmbeddedService::new, output));
             }
-            return program().reporter().report(labelled, loaded.storage(), output);
-        });
-    }
-
-    /** With a store and scratch of its own, since results that are reused would say nothing of the time. */
-    private int preview(PreviewJob job, FlowCutConfig loaded) {
-        try (WorkFolder work = new WorkFolder()) {
-            return run(
-                    job,
-                    loaded.with(loaded.storage().in(work.path())),
-                    Location.of(out).resolve("preview").toString(),
-                    EmbeddedService::new,
-                    output,
-                    previewed -> program().reporter().report(previewed, output));
         }
+        LabelJob.Labelled labelled = run(job, loaded, out, temporal.services(environment()), output);
+        if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
+            note(VideoOptions.NOT_EVERY_INSTANCE);
+        }
+        return reporter(output).report(labelled, loaded.storage());
     }
 }

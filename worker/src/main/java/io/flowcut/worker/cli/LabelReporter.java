@@ -1,7 +1,10 @@
 package io.flowcut.worker.cli;
 
+import static java.util.function.Predicate.not;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
@@ -11,81 +14,66 @@ import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.dataset.ClassCounts;
-import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Tells MLflow of finished labelling runs, and says what came out of them. */
-record LabelReporter(Terminal terminal, RunTracking tracking) {
+record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions output) {
     /** Tells MLflow. What goes wrong is said, and does not fail the run. */
     void track(LabelJob.Labelled labelled, StorageConfig storage) {
         tracking.record(labelled.folder(), storage, labelled.summary()).ifPresent(terminal::note);
     }
 
     /** Says what came out of a run, in words or as JSON, and tells MLflow of it; returns the exit code. */
-    int report(LabelJob.Labelled finished, StorageConfig storage, OutputOptions output) {
+    int report(LabelJob.Labelled finished, StorageConfig storage) {
         RunSummary summary = finished.summary();
-        output.report(terminal, () -> print(summary, finished.report()), result(summary, finished.report()));
+        output.report(terminal, json(summary, finished.report()), () -> print(summary, finished.report()));
         // Last, for a server may take its time.
         track(finished, storage);
-        return exitCode(summary);
+        return ExitCode.of(summary.state());
     }
 
     /** The same for the labels of a model that was learned. Its workflow has told MLflow. */
-    int report(LearningJob.Learned learned, OutputOptions output) {
+    int report(LearningJob.Learned learned) {
         RunSummary summary = learned.summary();
         SelfTrainResult result = learned.result();
         String model = Location.of(result.training().model()).toString();
-        if (!output.quiet) {
-            Objects.requireNonNullElse(summary.prompts(), List.<LabelSummary>of())
-                    .forEach(read -> terminal.out().println(read.line()));
+        Map<String, Object> json = json(summary, learned.report());
+        json.put("model", model);
+        output.report(terminal, json, () -> {
+            if (summary.prompts() != null) {
+                summary.prompts().forEach(read -> terminal.printf("%s%n", read.line()));
+            }
+            Counts given = result.labels().counts();
             terminal.printf(
-                    "learned from %s in %s: %s%n",
-                    count(result.labels().counts().masks(), "mask"),
-                    count(result.labels().counts().videos(), "video"),
-                    model);
-            result.warnings().stream()
-                    .filter(warning -> !summary.warnings().contains(warning))
-                    .forEach(warning -> terminal.out().println("warning: " + warning));
-            result.labels().failures().stream()
-                    .filter(failure -> !summary.failures().contains(failure))
-                    .forEach(failure ->
-                            terminal.out().println("not learned from " + failure.videoId() + ": " + failure.message()));
+                    "learned from %s in %s: %s%n", count(given.masks(), "mask"), count(given.videos(), "video"), model);
+            terminal.warn(result.warnings().stream()
+                    .filter(not(summary.warnings()::contains))
+                    .toList());
+            terminal.failures(
+                    "not learned from", result.labels().failures().stream().filter(not(summary.failures()::contains)));
             print(summary, learned.report());
-            result.runUrl().ifPresent(url -> terminal.out().println("MLflow: " + url));
-        }
-        if (output.json) {
-            Map<String, Object> json = result(summary, learned.report());
-            json.put("model", model);
-            terminal.json(json);
-        }
-        return result.state().equals("done") ? ExitCode.DONE : ExitCode.DONE_WITH_SKIPPED_VIDEOS;
+            result.runUrl().ifPresent(url -> terminal.printf("MLflow: %s%n", url));
+        });
+        return ExitCode.of(result.state());
     }
 
     /** The same for a preview, of which MLflow is not told. */
-    int report(PreviewJob.Previewed preview, OutputOptions output) {
+    int report(PreviewJob.Previewed preview) {
         LabelJob.Labelled sample = preview.sample();
-        if (!output.quiet) {
+        Map<String, Object> json = json(sample.summary(), sample.report());
+        record Estimate(long frames, double seconds, long videos) {}
+        json.put("estimate", new Estimate(preview.frames(), preview.seconds(), preview.videos()));
+        output.report(terminal, json, () -> {
             print(sample.summary(), sample.report());
+            String frames = (preview.exact() ? "" : "about ") + count(preview.frames(), "frame");
             terminal.printf(
-                    "the whole job: %s, %s%s, about %s on this machine%n",
-                    count(preview.videos(), "video"),
-                    preview.exact() ? "" : "about ",
-                    count(preview.frames(), "frame"),
-                    duration(preview.seconds()));
-        }
-        if (output.json) {
-            Map<String, Object> result = result(sample.summary(), sample.report());
-            record Estimate(long frames, double seconds, long videos) {}
-            result.put("estimate", new Estimate(preview.frames(), preview.seconds(), preview.videos()));
-            terminal.json(result);
-        }
-        return exitCode(sample.summary());
+                    "the whole job: %s, %s, about %s on this machine%n",
+                    count(preview.videos(), "video"), frames, duration(preview.seconds()));
+        });
+        return ExitCode.of(sample.summary().state());
     }
 
     private static String duration(double seconds) {
@@ -97,16 +85,11 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
                 : String.format(Locale.ROOT, "%.1f hours", seconds / 3600);
     }
 
-    private static Map<String, Object> result(RunSummary summary, String report) {
+    private static Map<String, Object> json(RunSummary summary, String report) {
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("state", summary.state());
         result.put("labelledBy", summary.labelledBy());
-        result.put("videos", summary.counts().videos());
-        result.put("skippedVideos", summary.counts().skippedVideos());
-        result.put("frames", summary.counts().frames());
-        result.put("masks", summary.counts().masks());
-        result.put("tracks", summary.counts().tracks());
-        result.put("segments", summary.counts().segments());
+        result.putAll(Json.COMPACT.convertValue(summary.counts(), new TypeReference<Map<String, Long>>() {}));
         if (summary.classes() != null) {
             result.put("classes", summary.classes());
         }
@@ -121,12 +104,7 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
         return result;
     }
 
-    static int exitCode(RunSummary summary) {
-        return summary.counts().skippedVideos() > 0 ? ExitCode.DONE_WITH_SKIPPED_VIDEOS : ExitCode.DONE;
-    }
-
     void print(RunSummary summary, String report) {
-        PrintWriter out = terminal.out();
         Counts counts = summary.counts();
         terminal.printf(
                 "labelled %s: %s, %s in %s, %s%n",
@@ -135,21 +113,16 @@ record LabelReporter(Terminal terminal, RunTracking tracking) {
                 count(counts.masks(), "mask"),
                 count(counts.tracks(), "track"),
                 count(counts.segments(), "segment"));
+        long steps = summary.computed() + summary.reused();
         terminal.printf(
                 "%.1f s, %.1f frames/s; labelled by: %s; reused %d of %d frame steps%n",
-                summary.seconds(),
-                summary.framesPerSecond(),
-                summary.labelledBy(),
-                summary.reused(),
-                summary.computed() + summary.reused());
+                summary.seconds(), summary.framesPerSecond(), summary.labelledBy(), summary.reused(), steps);
         if (summary.classes() != null) {
-            out.println(describe(summary.classes()));
+            terminal.out().println(describe(summary.classes()));
         }
-        summary.warnings().forEach(warning -> out.println("warning: " + warning));
-        for (FailedVideo failure : summary.failures()) {
-            out.println("skipped " + failure.videoId() + ": " + failure.message());
-        }
-        out.println("report: " + report);
+        terminal.warn(summary.warnings());
+        terminal.failures("skipped", summary.failures().stream());
+        terminal.out().println("report: " + report);
     }
 
     private static String describe(ClassCounts classes) {

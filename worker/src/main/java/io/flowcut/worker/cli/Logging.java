@@ -20,8 +20,11 @@ import org.slf4j.LoggerFactory;
  * are reported by the commands; the log file of a run has everything from level INFO on; {@code --debug} opens both.
  */
 final class Logging {
-    private static final String PATTERN = "%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n";
+    static final LoggerContext CONTEXT = (LoggerContext) LoggerFactory.getILoggerFactory();
+    static final String OURS = "io.flowcut";
 
+    private static final Logger ROOT = CONTEXT.getLogger(Logger.ROOT_LOGGER_NAME);
+    private static final String PATTERN = "%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n";
     private static final String CONSOLE = "console";
 
     /** The HTTP library inside MLflow's client. A level lasts only as long as somebody holds its logger. */
@@ -32,78 +35,69 @@ final class Logging {
 
     /** Sets up the console; the first thing that the program does. */
     static void install(boolean debug) {
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.reset();
-        Messages.asJson(false);
-        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.setLevel(debug ? Level.INFO : Level.WARN);
-        Logger ours = context.getLogger("io.flowcut");
+        CONTEXT.reset();
+        Terminal.jsonLog = false;
+        ROOT.setLevel(debug ? Level.INFO : Level.WARN);
+        Logger ours = CONTEXT.getLogger(OURS);
         ours.setLevel(debug ? Level.DEBUG : Level.INFO);
         ThresholdFilter threshold = new ThresholdFilter();
         threshold.setLevel(debug ? "DEBUG" : "WARN");
         threshold.start();
-        ConsoleAppender<ILoggingEvent> console = console(context, debug ? PATTERN : "flowcut: %msg%n%nopex");
+        ConsoleAppender<ILoggingEvent> console = console(debug ? PATTERN : "flowcut: %msg%n%nopex");
         console.addFilter(threshold);
-        (debug ? root : ours).addAppender(console);
+        (debug ? ROOT : ours).addAppender(console);
         // It warns that it has no CUDA on every machine without a GPU; Devices says so where it matters.
-        context.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
+        CONTEXT.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
         // gRPC logs through java.util.logging, whose console handler would write around all this.
         java.util.logging.Logger.getLogger("io.grpc").setLevel(java.util.logging.Level.SEVERE);
         MLFLOW_HTTP.setLevel(java.util.logging.Level.OFF);
         // MLflow's client calls every error status a rate limit; its real failures reach us as exceptions.
-        context.getLogger("org.mlflow").setLevel(Level.ERROR);
+        CONTEXT.getLogger("org.mlflow").setLevel(Level.ERROR);
     }
 
-    /**
-     * Changes to the format that the configuration names. JSON lines are for machines that collect them, and so show
-     * what the log file of a run shows.
-     */
+    /** Changes to JSON lines if the settings say so. These are for machines, and so show what the log file of a run shows. */
     static void format(LogConfig config) {
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        if (!config.json() || Messages.areJson()) {
+        if (!config.json() || Terminal.jsonLog) {
             return;
         }
-        Messages.asJson(true);
-        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.detachAppender(CONSOLE);
-        context.getLogger("io.flowcut").detachAppender(CONSOLE);
-        root.addAppender(console(context, PATTERN));
+        Terminal.jsonLog = true;
+        ROOT.detachAppender(CONSOLE);
+        CONTEXT.getLogger(OURS).detachAppender(CONSOLE);
+        ROOT.addAppender(console(PATTERN));
         for (Handler handler : java.util.logging.Logger.getLogger("").getHandlers()) {
             handler.setFormatter(new JsonLog.OfJavaLogging());
         }
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, thrown) -> root.error("the thread {} has failed", thread.getName(), thrown));
+                (thread, thrown) -> ROOT.error("the thread {} has failed", thread.getName(), thrown));
     }
 
     /** Adds the log file of a run, replacing that of the last one. */
     static void toFile(Path file, boolean debug) {
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.detachAppender("run");
+        ROOT.detachAppender("run");
         FileAppender<ILoggingEvent> appender = new FileAppender<>();
         appender.setName("run");
         appender.setFile(file.toString());
         appender.setAppend(debug);
-        start(appender, context, PATTERN);
-        root.addAppender(appender);
+        start(appender, PATTERN);
+        ROOT.addAppender(appender);
     }
 
-    private static void start(OutputStreamAppender<ILoggingEvent> appender, LoggerContext context, String pattern) {
+    private static void start(OutputStreamAppender<ILoggingEvent> appender, String pattern) {
         PatternLayoutEncoder text = new PatternLayoutEncoder();
         text.setPattern(pattern);
-        Encoder<ILoggingEvent> encoder = Messages.areJson() ? new JsonLog() : text;
-        encoder.setContext(context);
+        Encoder<ILoggingEvent> encoder = Terminal.jsonLog ? new JsonLog() : text;
+        encoder.setContext(CONTEXT);
         encoder.start();
-        appender.setContext(context);
+        appender.setContext(CONTEXT);
         appender.setEncoder(encoder);
         appender.start();
     }
 
-    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String pattern) {
+    private static ConsoleAppender<ILoggingEvent> console(String pattern) {
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setName(CONSOLE);
         console.setTarget("System.err");
-        start(console, context, pattern);
+        start(console, pattern);
         return console;
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Where an evaluation writes its metrics at full double precision. */
-public final class MetricsOutput {
+final class MetricsOutput {
     private static final String STANDARD_OUTPUT = "-";
 
     @Option(

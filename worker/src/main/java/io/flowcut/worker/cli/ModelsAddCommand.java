@@ -53,19 +53,19 @@ final class ModelsAddCommand extends BaseCommand {
     private String revision;
 
     @Option(names = "--sha256", paramLabel = "DIGEST", description = "Expected SHA-256 of the model file.")
-    private String sha256;
+    private Optional<String> sha256 = Optional.empty();
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
             description = "Name in the cache; default: that in card.json, or that of the file.")
-    private String name;
+    private Optional<String> name = Optional.empty();
 
     @Option(
             names = "--card",
             paramLabel = "FILE",
             description = "card.json that describes a .pt or .onnx file; default: one that is derived from the file.")
-    private Path card;
+    private Optional<Path> card = Optional.empty();
 
     @Option(
             names = "--classes",
@@ -90,38 +90,25 @@ final class ModelsAddCommand extends BaseCommand {
     private OutputOptions.Json json;
 
     @Override
-    public Integer call() {
-        if (sha256 != null && !sha256.matches("[0-9A-Fa-f]{64}")) {
-            throw misused("--sha256: " + sha256 + " is not 64 hexadecimal digits");
-        }
+    void execute() {
+        sha256.ifPresent(digest ->
+                require(digest.matches("[0-9A-Fa-f]{64}"), "--sha256: " + digest + " is not 64 hexadecimal digits"));
         FlowCutConfig settings = config.load(environment());
         try (AnyFiles files = new AnyFiles(settings.storage().options(""));
                 DownloadDisplay display = new DownloadDisplay(terminal())) {
             HubModels hub =
                     new HubModels(() -> new HuggingFaceHub(HubOptions.of(environment())), revision, display::at);
             ModelAdder adder = new ModelAdder(settings.models().open(), files, ModelsCommand.trial(settings), hub);
-            Added added = adder.add(new ModelAdder.Request(
-                    uri,
-                    Optional.ofNullable(sha256),
-                    Optional.ofNullable(name),
-                    Optional.ofNullable(card),
-                    classes == null ? List.of() : ClassFile.numbered(files, classes),
-                    force,
-                    replace));
-            print(added);
+            List<String> names = classes == null ? List.of() : ClassFile.numbered(files, classes);
+            print(adder.add(new ModelAdder.Request(uri, sha256, name, card, names, force, replace)));
         }
-        return ExitCode.DONE;
     }
 
     private void print(Added added) {
         ModelCard about = added.card();
-        printf(
-                "%s %s: %s, %s, SHA-256 %s%n",
-                added.replaced() ? "replaced" : "added",
-                about.name(),
-                about.kind().word(),
-                about.precision().word(),
-                about.sha256().orElse("unknown"));
+        String facts = about.kind().word() + ", " + about.precision().word();
+        String digest = about.sha256().orElse("unknown");
+        printf("%s %s: %s, SHA-256 %s%n", added.replaced() ? "replaced" : "added", about.name(), facts, digest);
         ModelsCommand.print(terminal(), about.name(), added.comparisons(), added.finding());
         Optional<ImageSize> fixed = about.input().fixedSize();
         // A detector resizes images by itself.

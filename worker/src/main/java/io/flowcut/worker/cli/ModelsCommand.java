@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.store.ModelCache;
@@ -8,7 +9,7 @@ import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.install.ModelTrial;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,15 +45,14 @@ final class ModelsCommand extends BaseCommand {
         private OutputOptions.Json json;
 
         @Override
-        public Integer call() {
+        void execute() {
             ModelCache cache = config.load(environment()).models().open();
             List<Map<String, Object>> models =
                     cache.names().stream().map(name -> line(cache, name)).toList();
             if (models.isEmpty()) {
-                terminal().err().println("no model in " + cache.root() + " (flowcut models add brings models in)");
+                terminal().say("no model in " + cache.root() + " (flowcut models add brings models in)");
             }
             json.print(terminal(), Map.of("cache", cache.root().toString(), "models", models));
-            return ExitCode.DONE;
         }
 
         private Map<String, Object> line(ModelCache cache, String name) {
@@ -82,8 +82,7 @@ final class ModelsCommand extends BaseCommand {
             try {
                 return Files.size(model.modelFile()) / 1e6;
             } catch (IOException e) {
-                throw new FlowCutException(
-                        ErrorType.MISSING_MODEL, model.modelFile() + ": cannot be read: " + e.getMessage(), e);
+                throw FlowCutException.missingModel(model.modelFile(), "cannot be read: " + e.getMessage(), e);
             }
         }
     }
@@ -100,15 +99,14 @@ final class ModelsCommand extends BaseCommand {
         private boolean json;
 
         @Override
-        public Integer call() {
-            Map<String, Object> about = describe(
-                    Architectures.find(config.load(environment()).models().open(), name));
+        void execute() {
+            ModelCache cache = config.load(environment()).models().open();
+            Map<String, Object> about = describe(Architectures.find(cache, name));
             if (json) {
                 terminal().json(about);
             } else {
                 about.forEach((key, value) -> printf("%-14s %s%n", key, value));
             }
-            return ExitCode.DONE;
         }
     }
 
@@ -143,37 +141,30 @@ final class ModelsCommand extends BaseCommand {
             Map<String, Object> results = new LinkedHashMap<>();
             boolean right = true;
             for (String name : names.isEmpty() ? cache.names() : names) {
-                right &= verify(cache, trial, name, results);
+                try {
+                    ModelFolder model = Architectures.find(cache, name);
+                    model.checkDigest();
+                    List<Comparison> comparisons = trial.compare(model);
+                    Finding finding = trial.measure(model);
+                    print(terminal(), name, comparisons, finding);
+                    results.put(name, ComputedList.of(comparisons, Comparison::difference));
+                    right &= finding.isRight() && comparisons.stream().allMatch(Comparison::agrees);
+                } catch (FlowCutException e) {
+                    // One bad model must not hide the others.
+                    note(String.valueOf(e.getMessage()));
+                    results.put(name, e.getMessage());
+                    right = false;
+                }
             }
             json.print(terminal(), Map.of("models", results, "right", right));
             return right ? ExitCode.DONE : ExitCode.FAILED;
-        }
-
-        /** One bad model must not hide the others. */
-        private boolean verify(ModelCache cache, ModelTrial trial, String name, Map<String, Object> results) {
-            try {
-                ModelFolder model = Architectures.find(cache, name);
-                model.checkDigest();
-                List<Comparison> comparisons = trial.compare(model);
-                Finding finding = trial.measure(model);
-                print(terminal(), name, comparisons, finding);
-                results.put(
-                        name, comparisons.stream().map(Comparison::difference).toList());
-                return finding.isRight() && comparisons.stream().allMatch(Comparison::agrees);
-            } catch (FlowCutException e) {
-                note(String.valueOf(e.getMessage()));
-                results.put(name, e.getMessage());
-                return false;
-            }
         }
     }
 
     /** Tries models where, and at the sizes at which, {@code label} will use them. */
     static ModelTrial trial(FlowCutConfig settings) {
-        return new ModelTrial(
-                settings.models().device(),
-                settings.pipeline().flow(),
-                settings.pipeline().features());
+        PipelineConfig pipeline = settings.pipeline();
+        return new ModelTrial(settings.models().device(), pipeline.flow(), pipeline.features());
     }
 
     /** A line on the golden pairs, if there are any, and one on the trial. */
@@ -181,13 +172,10 @@ final class ModelsCommand extends BaseCommand {
         if (!comparisons.isEmpty()) {
             Comparison worst =
                     Collections.max(comparisons, Comparator.comparingDouble(one -> one.difference() / one.tolerance()));
+            String verdict = worst.agrees() ? "right" : "WRONG";
             terminal.printf(
                     "%s: %s: largest difference %.2e over %d golden pairs (allowed: %.0e)%n",
-                    name,
-                    worst.agrees() ? "right" : "WRONG",
-                    worst.difference(),
-                    comparisons.size(),
-                    worst.tolerance());
+                    name, verdict, worst.difference(), comparisons.size(), worst.tolerance());
         }
         terminal.printf("%s: %s%s%n", name, finding.isRight() ? "" : "WRONG: ", finding.text());
     }

@@ -19,20 +19,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** What {@code doctor} says of the networks of a machine. */
-final class NetworkChecks {
+record NetworkChecks(FlowCutConfig config, ModelCache cache) {
     /** With floats in place of its 8-bit products, as on a GPU, the objectness network has an agreement of 0.92. */
     private static final double LEAST_AGREEMENT = 0.8;
-
-    private final FlowCutConfig config;
-    private final ModelCache cache;
-
-    NetworkChecks(FlowCutConfig config) {
-        this.config = config;
-        cache = config.models().open();
-    }
 
     /** Tests hold the graphs that FlowCut ships and builds against the same table. */
     String operators() {
@@ -42,9 +33,9 @@ final class NetworkChecks {
                 Path graph = cache.locate(name).resolve("model.onnx");
                 Map<String, Integer> nodes = Files.exists(graph) ? CudaKernels.leftOnCpu(graph) : Map.of();
                 if (!nodes.isEmpty()) {
-                    found.add(nodes.entrySet().stream()
-                            .map(one -> one.getValue() + " " + one.getKey())
-                            .collect(Collectors.joining(", ", name + ": ", "")));
+                    List<String> counts = new ArrayList<>();
+                    nodes.forEach((operator, count) -> counts.add(count + " " + operator));
+                    found.add(name + ": " + String.join(", ", counts));
                 }
             }
         } catch (FlowCutException e) {
@@ -105,11 +96,8 @@ final class NetworkChecks {
     }
 
     private static String describe(Result result) {
+        long mebibytes = result.bytes() >> 20;
         return String.format(
-                Locale.ROOT,
-                "%s: %.2f frames/s, %d MiB",
-                result.device(),
-                result.framesPerSecond(),
-                result.bytes() >> 20);
+                Locale.ROOT, "%s: %.2f frames/s, %d MiB", result.device(), result.framesPerSecond(), mebibytes);
     }
 }

@@ -15,7 +15,7 @@ final class OutputOptions {
     boolean quiet;
 
     /** Says a result in words, unless the command is to be quiet, and then as JSON if that is asked for. */
-    void report(Terminal terminal, Runnable inWords, Object result) {
+    void report(Terminal terminal, Object result, Runnable inWords) {
         if (!quiet) {
             inWords.run();
         }
@@ -31,7 +31,6 @@ final class OutputOptions {
                 description = "End standard output with one line of JSON; also when the command fails.")
         boolean wanted;
 
-        /** Ends the output with a result, if that is asked for. */
         void print(Terminal terminal, Object result) {
             if (wanted) {
                 terminal.json(result);

@@ -13,13 +13,11 @@ import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,20 +74,19 @@ final class PlanCommand extends BaseCommand {
     private OutputOptions.Json json;
 
     @Override
-    public Integer call() {
+    void execute() {
         if (Stream.of("--frames", "--measured", "--workers", "--price", "--cores")
                 .noneMatch(this::isGiven)) {
-            return printSteps();
+            printSteps();
+            return;
         }
-        if (!isGiven("--frames")
-                || !isGiven("--measured")
-                || Stream.of("--config", "--set", "--preset").anyMatch(this::isGiven)) {
-            throw misused(
-                    "an estimate needs --frames and --measured, and takes no settings: they are those of the measured run");
-        }
-        if (frames < 1 || workers < 1 || cores < 1 || !(price >= 0)) {
-            throw misused("--frames, --workers and --cores must be at least 1, --price at least 0");
-        }
+        boolean settings = Stream.of("--config", "--set", "--preset").anyMatch(this::isGiven);
+        require(
+                isGiven("--frames") && isGiven("--measured") && !settings,
+                "an estimate needs --frames and --measured, and takes no settings: they are those of the measured run");
+        require(
+                frames >= 1 && workers >= 1 && cores >= 1 && price >= 0,
+                "--frames, --workers and --cores must be at least 1, --price at least 0");
         double secondsPerFrame =
                 secondsPerFrame(Files.isDirectory(measured) ? measured.resolve(OutputNames.SUMMARY) : measured);
         double workerHours = frames * secondsPerFrame / 3600;
@@ -101,10 +98,9 @@ final class PlanCommand extends BaseCommand {
         printf("%.1f CPU-hours on %d cores a worker%n", workerHours * cores, cores);
         record Estimate(double secondsPerFrame, double hours, double cost, double cpuHours) {}
         json.print(terminal(), new Estimate(secondsPerFrame, hours, cost, workerHours * cores));
-        return ExitCode.DONE;
     }
 
-    private int printSteps() {
+    private void printSteps() {
         FlowCutConfig given;
         RunPlan run;
         try (WorkFolder work = new WorkFolder()) {
@@ -115,10 +111,8 @@ final class PlanCommand extends BaseCommand {
                 run = RunPlan.of(given.pipeline(), Networks.of(runtime, Architectures.TRAINABLE, files));
             }
         }
-        Plan plan = given.pipeline().plan();
-        ConfigSchema schema = new ConfigSchema();
-        Map<String, Map<String, Object>> asGiven = schema.sections(given);
-        String proposer = plan.proposers().stream()
+        Map<String, Object> asGiven = ConfigSchema.values(given);
+        String proposer = given.pipeline().plan().proposers().stream()
                 .map(one -> one.name().toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(" and "));
         printf(
@@ -127,21 +121,14 @@ final class PlanCommand extends BaseCommand {
         List<Object> steps = new ArrayList<>();
         for (RunPlan.Planned step : run.steps()) {
             printf("%s, on the queue %s%n", step.name(), step.queue());
-            Map<String, Object> settings = new LinkedHashMap<>();
-            for (Record part : step.settings()) {
-                schema.sections(part)
-                        .forEach((section, values) -> values.forEach((name, value) -> {
-                            Object asked =
-                                    asGiven.getOrDefault(section, Map.of()).get(name);
-                            settings.put(section + "." + name, value);
-                            String adapted = value.equals(asked) ? "" : " (adapted from " + asked + ")";
-                            printf("  %s.%s=%s%s%n", section, name, value, adapted);
-                        }));
-            }
+            Map<String, Object> settings = ConfigSchema.values(step.settings().toArray(Record[]::new));
+            settings.forEach((key, value) -> {
+                Object asked = asGiven.get(key);
+                println("  " + key + "=" + value + (value.equals(asked) ? "" : " (adapted from " + asked + ")"));
+            });
             steps.add(Map.of("step", step.name(), "queue", step.queue(), "settings", settings));
         }
         json.print(terminal(), Map.of("proposer", proposer, "steps", steps));
-        return ExitCode.DONE;
     }
 
     private static double secondsPerFrame(Path file) {

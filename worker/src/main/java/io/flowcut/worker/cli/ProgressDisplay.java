@@ -4,43 +4,39 @@ import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobStatus;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** Shows how a run comes on: a bar on a terminal, else a line every few seconds; and in MLflow what it takes. */
+/** Shows the progress of a run: a bar on a terminal, else a line every few seconds. MLflow is told of it too. */
 final class ProgressDisplay implements Job.Listener {
     private static final long LINE_NANOS = 5_000_000_000L;
 
-    private final Terminal terminal;
+    private final RootCommand program;
     private final RunTracking tracking;
     private final boolean quiet;
-    private final boolean debug;
     private Optional<ProgressBar> bar = Optional.empty();
     private long nextLine = System.nanoTime();
     private String lastCounts = "";
     private long lastChange;
 
-    ProgressDisplay(Terminal terminal, RunTracking tracking, boolean quiet, boolean debug) {
-        this.terminal = terminal;
+    ProgressDisplay(RootCommand program, RunTracking tracking, boolean quiet) {
+        this.program = program;
         this.tracking = tracking;
         this.quiet = quiet;
-        this.debug = debug;
     }
 
     @Override
     public void opened(Path own) {
-        Logging.toFile(own.resolve("log.txt"), debug);
+        Logging.toFile(own.resolve("log.txt"), program.debug);
     }
 
     @Override
     public void note(String line) {
         if (!quiet) {
-            terminal.note(line);
+            program.terminal.note(line);
         }
     }
 
@@ -50,24 +46,23 @@ final class ProgressDisplay implements Job.Listener {
         if (quiet) {
             return;
         }
-        if (terminal.interactive()) {
+        if (program.terminal.interactive()) {
             ProgressBar shown = bar.orElseGet(() -> bar("flowcut", " " + job.unit(), 1));
             bar = Optional.of(shown);
-            shown.maxHint(job.total() > 0 ? job.total() : -1);
-            shown.stepTo(job.done());
+            shown.maxHint(job.total() > 0 ? job.total() : -1).stepTo(job.done());
             shown.setExtraMessage(" " + job.stage() + StatusTable.details(job));
         } else if (System.nanoTime() >= nextLine) {
             nextLine = System.nanoTime() + LINE_NANOS;
             // The rate and the time left change even when nothing else does.
             String counts = job.state() + job.stage() + StatusTable.details(job) + " " + job.done();
             if (!counts.equals(lastCounts)) {
-                terminal.err().println(StatusTable.line(job));
+                program.terminal.say(StatusTable.line(job));
                 lastCounts = counts;
                 lastChange = System.nanoTime();
             } else if (job.state().equals("running")) {
                 // Some work has nothing to count, such as loading a model.
-                String time = readable((System.nanoTime() - lastChange) * 1e-9);
-                terminal.err().println(StatusTable.line(job) + "; the same for " + time);
+                String time = StatusTable.readable((System.nanoTime() - lastChange) * 1e-9);
+                program.terminal.say(StatusTable.line(job) + "; the same for " + time);
             }
         }
     }
@@ -82,16 +77,6 @@ final class ProgressDisplay implements Job.Listener {
                 .setUpdateIntervalMillis(500)
                 .setConsumer(new ConsoleProgressBarConsumer(System.err))
                 .build();
-    }
-
-    /** A time in words. */
-    static String readable(double seconds) {
-        Duration duration = Duration.ofSeconds(Math.round(seconds));
-        return duration.toHours() > 0
-                ? String.format(Locale.ROOT, "%d h %02d min", duration.toHours(), duration.toMinutesPart())
-                : duration.toMinutes() > 0
-                        ? String.format(Locale.ROOT, "%d min %02d s", duration.toMinutes(), duration.toSecondsPart())
-                        : duration.toSeconds() + " s";
     }
 
     @Override

@@ -28,7 +28,7 @@ final class ResultCommand extends BaseCommand {
             names = {"-o", "--out"},
             paramLabel = "DIR",
             description = "Folder to copy the labels to; default: they stay where the workers wrote them.")
-    private String out;
+    private Optional<String> out = Optional.empty();
 
     @Option(
             names = "--price",
@@ -48,14 +48,13 @@ final class ResultCommand extends BaseCommand {
     @Override
     public Integer call() {
         FlowCutConfig loaded = config.load(environment());
-        StopSignal stop = Signals.install(terminal().err(), "stopping; the job goes on");
+        StopSignal stop = Signals.install(terminal(), "stopping; the job goes on");
         RunTracking tracking = new RunTracking(environment(), price);
-        ProgressDisplay display = new ProgressDisplay(terminal(), tracking, output.quiet, program().debug);
+        ProgressDisplay display = new ProgressDisplay(program(), tracking, output.quiet);
         try (RemoteService service = temporal.connect(environment())) {
-            Optional<LabelJob.Labelled> finished =
-                    new ResultJob(service, loaded).finish(job, Optional.ofNullable(out), display, stop);
+            Optional<LabelJob.Labelled> finished = new ResultJob(service, loaded).finish(job, out, display, stop);
             return finished.isPresent()
-                    ? new LabelReporter(terminal(), tracking).report(finished.get(), loaded.storage(), output)
+                    ? new LabelReporter(terminal(), tracking, output).report(finished.get(), loaded.storage())
                     : stop.exitCode().orElseThrow();
         } finally {
             tracking.stop();

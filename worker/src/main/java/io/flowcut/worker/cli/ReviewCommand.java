@@ -20,7 +20,7 @@ import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.review.Learner;
 import io.flowcut.worker.review.PublicUrl;
 import io.flowcut.worker.review.ReviewServer;
@@ -29,10 +29,8 @@ import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.EmbeddedService;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,47 +111,39 @@ final class ReviewCommand extends BaseCommand {
     private ConfigOptions config;
 
     @Override
-    public Integer call() throws InterruptedException {
+    void execute() throws InterruptedException {
         for (String option : serve ? List.of("--worst") : List.of("--port", "--host", "--public-url")) {
-            if (isGiven(option)) {
-                throw misused(option + (serve ? " has no meaning with --serve" : " needs --serve"));
-            }
+            require(!isGiven(option), option + (serve ? " has no meaning with --serve" : " needs --serve"));
         }
         boolean videos = serve && isGiven("--out");
-        if (!videos && inputs.size() > 1) {
-            throw misused("one output folder is reviewed at a time; videos need --out and --serve");
+        if (videos) {
+            Optional<Path> summary =
+                    Location.of(inputs.get(0)).resolve(OutputNames.SUMMARY).path();
+            require(summary.filter(Files::exists).isEmpty(), "--out has no meaning with --serve and an output folder");
         }
-        if (videos
-                && Location.of(inputs.get(0))
-                        .resolve(OutputNames.SUMMARY)
-                        .path()
-                        .filter(Files::exists)
-                        .isPresent()) {
-            throw misused("--out has no meaning with --serve and an output folder");
+        require(videos || inputs.size() == 1, "one output folder is reviewed at a time; videos need --out and --serve");
+        if (serve) {
+            serve(videos ? out : inputs.get(0));
+        } else {
+            writeForCvat(inputs.get(0));
         }
-        return serve ? serve(videos ? out : inputs.get(0)) : writeForCvat(inputs.get(0));
     }
 
-    private int serve(String labels) throws InterruptedException {
-        if (port < 0 || port > HIGHEST_PORT) {
-            throw misused("--port: " + port + " is not a port");
-        }
+    private void serve(String labels) throws InterruptedException {
+        require(port >= 0 && port <= HIGHEST_PORT, "--port: " + port + " is not a port");
         Optional<PublicUrl> proxy = publicUrl.map(PublicUrl::parse);
-        if (proxy.isPresent() && port == 0) {
-            throw misused("--public-url needs the --port that the proxy forwards to");
-        }
+        require(proxy.isEmpty() || port != 0, "--public-url needs the --port that the proxy forwards to");
         FlowCutConfig settings = config.load(environment());
         Supplier<FlowCutConfig> learning =
                 () -> config.load(environment(), List.of("prompts.learn=true", "prompts.path="));
-        int opened = isGiven("--out") ? openVideos(learning.get()) : ExitCode.DONE;
-        if (opened != ExitCode.DONE) {
-            return opened;
+        if (isGiven("--out")) {
+            openVideos(learning.get());
         }
         Optional<Estimate> estimate;
         try (ReviewServer server = ReviewServer.start(
                 settings, labels, host, port, proxy, new Learner.Setup(learning, program().pipeline))) {
             StopSignal stop = Signals.install(
-                    terminal().err(),
+                    terminal(),
                     "stopping; the labels and the report get the last edits (a second signal stops at once)");
             if (!proxy.map(PublicUrl::isEncrypted).orElse(server.isLoopback())) {
                 note(
@@ -162,7 +152,7 @@ final class ReviewCommand extends BaseCommand {
                 note("the connection from the proxy to this server is not encrypted");
             }
             note("open this address in a browser; Ctrl-C ends the review");
-            terminal().out().println(server.address());
+            println(server.address());
             terminal().out().flush();
             stop.await();
             estimate = server.estimate();
@@ -173,38 +163,32 @@ final class ReviewCommand extends BaseCommand {
         }
         estimate.ifPresent(one -> {
             note(one.text());
-            new RunTracking(environment())
+            program()
+                    .tracking()
                     .record(Location.of(labels), settings.storage(), one)
                     .ifPresent(this::note);
         });
-        return ExitCode.DONE;
     }
 
     /** Writes an output without tracks: a labelling to learn from has only the frames that were given. */
-    private int openVideos(FlowCutConfig settings) {
+    private void openVideos(FlowCutConfig settings) {
         JobOutput output = JobOutput.of(out);
         try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
             if (files.stat(output.place().resolve(OutputNames.ANNOTATIONS)).isPresent()) {
                 note(out + " has labels already, so the review goes on with its videos");
-                return ExitCode.DONE;
+                return;
             }
         }
-        return run(
-                new LabelJob(inputs, output.name()),
-                settings,
-                out,
-                EmbeddedService::new,
-                new OutputOptions(),
-                labelled -> {
-                    labelled.summary().failures().forEach(failure -> note("skipped " + failure.message()));
-                    return ExitCode.DONE;
-                });
+        LabelJob job = new LabelJob(inputs, output.name());
+        RunSummary summary = run(job, settings, out, EmbeddedService::new, new OutputOptions())
+                .summary();
+        summary.failures().forEach(failure -> note("skipped " + failure.message()));
+        // Such a run is not recorded, and would be shown as running throughout the review.
+        tracking().stop();
     }
 
-    private int writeForCvat(String labels) throws InterruptedException {
-        if (worst < 1) {
-            throw misused("--worst: " + worst + " is not a number of tracks");
-        }
+    private void writeForCvat(String labels) throws InterruptedException {
+        require(worst >= 1, "--worst: " + worst + " is not a number of tracks");
         Path path = Location.of(labels).path().orElseThrow(() -> misused("labels in S3 are reviewed with --serve"));
         PendingCorrections.finish(() -> config.load(environment()), labels, this::note);
 
@@ -214,21 +198,18 @@ final class ReviewCommand extends BaseCommand {
         Map<String, List<Integer>> shots =
                 run.videos().stream().collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::shots));
         List<Doubt> doubts = DoubtfulTracks.worst(dataset, shots, worst);
-        PrintWriter text = terminal().out();
-        doubts.forEach(text::println);
-        Map<LabelledVideo, List<Doubt>> byVideo = new LinkedHashMap<>();
-        doubts.forEach(doubt -> byVideo.computeIfAbsent(doubt.video(), video -> new ArrayList<>())
-                .add(doubt));
+        doubts.forEach(this::println);
+        Map<LabelledVideo, List<Doubt>> byVideo =
+                doubts.stream().collect(Collectors.groupingBy(Doubt::video, LinkedHashMap::new, Collectors.toList()));
         Path zips = SpelledPath.onDisk(Path.of(out));
         OutputFolder folder = OutputFolder.of(zips.toAbsolutePath().normalize());
         byVideo.forEach((video, found) -> {
             String file = video.name().replace('/', '_') + ".zip";
             CvatExport.writeForReview(dataset, video, found, folder, file);
-            text.println("-> " + zips.resolve(file));
+            println("-> " + zips.resolve(file));
         });
         if (doubts.isEmpty()) {
-            text.println("no doubtful tracks");
+            println("no doubtful tracks");
         }
-        return ExitCode.DONE;
     }
 }

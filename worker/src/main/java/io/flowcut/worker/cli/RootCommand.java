@@ -1,18 +1,18 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.worker.config.Preset;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** {@code flowcut} with no command. */
@@ -20,7 +20,6 @@ import picocli.CommandLine.ScopeType;
         name = "flowcut",
         description =
                 "FlowCut segments and tracks the objects in unlabelled video: instance pseudo-labels with no human annotation.",
-        versionProvider = RootCommand.Version.class,
         subcommands = {
             DemoCommand.class,
             GenerateCommand.class,
@@ -79,54 +78,59 @@ public final class RootCommand extends BaseCommand {
         this.pipeline = pipeline;
     }
 
-    /**
-     * The program with all commands.
-     *
-     * @param environment environment variables
-     * @param pipeline carries out the steps of a run
-     */
-    public static CommandLine commandLine(Terminal streams, Map<String, String> environment, Pipeline pipeline) {
-        Messages.asJson(false);
-        Terminal terminal =
-                new Terminal(streams.out(), new PrintWriter(new Messages(streams.err()), true), streams.interactive());
-        ErrorHandling errors = new ErrorHandling(streams);
-        CommandLine program = new CommandLine(new RootCommand(terminal, environment, pipeline))
+    /** The program with all commands, whose steps the pipeline carries out. */
+    public static CommandLine commandLine(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
+        Terminal.jsonLog = false;
+        ErrorHandling errors = new ErrorHandling(terminal);
+        RootCommand root = new RootCommand(terminal, environment, pipeline);
+        CommandLine program = new CommandLine(root)
                 .registerConverter(Path.class, text -> SpelledPath.onDisk(Path.of(text)))
+                .registerConverter(Preset.class, ConfigOptions::preset)
                 .setOut(terminal.out())
                 .setErr(terminal.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionStrategy(errors::execute)
+                .setExecutionStrategy(root::run)
                 .setExecutionExceptionHandler(errors::failed)
                 .setParameterExceptionHandler(errors::misused);
+        program.getCommandSpec().versionProvider(RootCommand::version);
         HelpPages.arrange(program);
         return program;
     }
 
+    /** Gives the help that is asked for; or sets up logging, then runs the command. */
+    private int run(ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
+        }
+        Logging.install(ErrorHandling.has(parsed, "--debug"));
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } finally {
+            if (tracking != null) {
+                tracking.stop();
+            }
+        }
+    }
+
     @Override
-    public Integer call() {
+    void execute() {
         throw misused("a command is missing, such as demo or label (flowcut --help lists them)");
     }
 
-    synchronized RunTracking tracking() {
+    synchronized RunTracking sharedTracking() {
         if (tracking == null) {
             tracking = new RunTracking(environment);
         }
         return tracking;
     }
 
-    LabelReporter reporter() {
-        return new LabelReporter(terminal, tracking());
-    }
-
     /** Versions of everything that labels depend on. */
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            Versions versions = BuildInfo.versions();
-            return new String[] {
-                "flowcut " + versions.flowcut() + " (git " + versions.git() + ")",
-                "Java " + versions.java() + ", OpenCV " + versions.opencv() + ", Temporal SDK " + versions.temporal()
-            };
-        }
+    private static String[] version() {
+        Versions versions = BuildInfo.versions();
+        return new String[] {
+            "flowcut " + versions.flowcut() + " (git " + versions.git() + ")",
+            "Java " + versions.java() + ", OpenCV " + versions.opencv() + ", Temporal SDK " + versions.temporal()
+        };
     }
 }

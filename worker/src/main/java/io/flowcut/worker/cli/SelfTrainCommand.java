@@ -1,6 +1,5 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
@@ -10,8 +9,7 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainResult;
-import java.io.PrintWriter;
-import java.util.Map;
+import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -41,7 +39,6 @@ import picocli.CommandLine.Option;
         })
 final class SelfTrainCommand extends BaseCommand {
     private static final int LISTED_VIDEOS = 20;
-    private static final String ROW = "%7s %7s %7s  %9s %9s %9s  %s%n";
 
     @Mixin
     private VideoOptions videos;
@@ -70,64 +67,49 @@ final class SelfTrainCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        Job.Kind<SelfTrainResult> job = Submissions.selfTraining(
-                videos.inputs(),
-                videos.name().orElseGet(JobOutput.of(out)::name),
-                Optional.of(register).filter(model -> !model.isBlank()));
+        Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
+        var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig loaded = loadWithModel(config, videos.settings(), storage -> Job.store(storage, out));
-        if (loaded.pipeline().prompts().learn()) {
-            throw misused("--learn-from: flowcut label takes this option, and trains a model too");
-        }
+        require(
+                !loaded.pipeline().prompts().learn(),
+                "--learn-from: flowcut label takes this option, and trains a model too");
         loaded.training().checkSizes();
-        program().tracking().artifactTrouble().ifPresent(this::note);
-        return run(job, loaded, out, temporal.services(environment()), output, this::report);
-    }
-
-    private int report(SelfTrainResult result) {
-        output.report(terminal(), () -> print(result), Json.COMPACT.convertValue(result, Map.class));
-        return result.state().equals("done") ? ExitCode.DONE : ExitCode.DONE_WITH_SKIPPED_VIDEOS;
+        tracking().artifactTrouble().ifPresent(this::note);
+        SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), output);
+        output.report(terminal(), result, () -> print(result));
+        return ExitCode.of(result.state());
     }
 
     private void print(SelfTrainResult result) {
-        PrintWriter text = terminal().out();
         print("first labels", result.labels());
-        text.println("model: " + Location.of(result.training().model()));
+        println("model: " + Location.of(result.training().model()));
         print("the model's labels", result.predicted());
 
         Comparison comparison = result.comparison();
         printf("%n%23s  %29s%n", "TRACKS", "MASKS");
-        printf(ROW, "ADDED", "DROPPED", "KEPT", "ADDED", "DROPPED", "KEPT", "VIDEO");
+        println("  ADDED DROPPED    KEPT      ADDED   DROPPED      KEPT  VIDEO");
         comparison.videos().stream().limit(LISTED_VIDEOS).forEach(video -> print(video.counts(), video.videoId()));
-        print(
-                comparison.total(),
-                comparison.videos().size() > LISTED_VIDEOS ? "(all, also those not listed)" : "(all)");
-        text.println();
-        result.warnings().forEach(warning -> text.println("warning: " + warning));
-        Stream.concat(result.labels().failures().stream(), result.predicted().failures().stream())
-                .distinct()
-                .forEach(failure -> text.println("skipped " + failure.videoId() + ": " + failure.message()));
-        result.runUrl().ifPresent(url -> text.println("MLflow: " + url));
-        text.println("comparison: " + Location.of(comparison.file()));
+        boolean more = comparison.videos().size() > LISTED_VIDEOS;
+        print(comparison.total(), more ? "(all, also those not listed)" : "(all)");
+        println("");
+        terminal().warn(result.warnings());
+        Stream<FailedVideo> failures =
+                Stream.of(result.labels(), result.predicted()).flatMap(labels -> labels.failures().stream());
+        terminal().failures("skipped", failures.distinct());
+        result.runUrl().ifPresent(url -> println("MLflow: " + url));
+        println("comparison: " + Location.of(comparison.file()));
     }
 
     private void print(Comparison.Counts counts, String video) {
-        printf(
-                ROW,
-                counts.addedTracks(),
-                counts.droppedTracks(),
-                counts.keptTracks(),
-                counts.addedMasks(),
-                counts.droppedMasks(),
-                counts.keptMasks(),
-                video);
+        printf("%7d %7d %7d  ", counts.addedTracks(), counts.droppedTracks(), counts.keptTracks());
+        printf("%9d %9d %9d  %s%n", counts.addedMasks(), counts.droppedMasks(), counts.keptMasks(), video);
     }
 
     private void print(String title, LabelResult labels) {
+        String masks = Markdown.count(labels.counts().masks(), "mask");
+        String tracks = Markdown.count(labels.counts().tracks(), "track");
         printf(
                 "%s: %s in %s, %s%n",
-                title,
-                Markdown.count(labels.counts().masks(), "mask"),
-                Markdown.count(labels.counts().tracks(), "track"),
-                Location.of(labels.annotations()).parent());
+                title, masks, tracks, Location.of(labels.annotations()).parent());
     }
 }

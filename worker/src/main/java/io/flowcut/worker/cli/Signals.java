@@ -2,54 +2,33 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.run.StopSignal;
-import java.io.PrintWriter;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Turns SIGINT and SIGTERM into a request to stop; a second one ends the process at once. Java's only way to hear of a
- * second signal is sun.misc.Signal, which is reached by reflection so that a Java without it still runs the program.
- */
+/** Turns SIGINT and SIGTERM into a request to stop; a second one ends the process at once. */
 final class Signals {
-    private static final Logger log = LoggerFactory.getLogger(Signals.class);
-
     /** What is said at the first signal by whoever runs steps. */
     static final String DRAINING = "stopping; running steps finish their batch (a second signal stops at once)";
 
     private Signals() {}
 
     /** @param announcement what is said at the first signal */
-    static StopSignal install(PrintWriter err, String announcement) {
+    static StopSignal install(Terminal terminal, String announcement) {
         StopSignal stop = new StopSignal();
         IntConsumer received = number -> {
             if (stop.request(number)) {
-                err.println();
-                err.println("flowcut: " + announcement);
+                terminal.say("");
+                terminal.note(announcement);
             } else {
                 Runtime.getRuntime().halt(128 + number);
             }
         };
-        try {
-            Class<?> signal = Class.forName("sun.misc.Signal");
-            Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            Object onSignal = Proxy.newProxyInstance(
-                    Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
-                        if (method.getName().equals("handle")) {
-                            received.accept((int) signal.getMethod("getNumber").invoke(arguments[0]));
-                        }
-                        return null;
-                    });
-            for (String name : new String[] {"INT", "TERM"}) {
-                Object one = signal.getConstructor(String.class).newInstance(name);
-                signal.getMethod("handle", signal, handler).invoke(null, one, onSignal);
-            }
-        } catch (ReflectiveOperationException e) {
-            // Also for a signal that the runtime reserves, for example under -Xrs.
-            log.debug("signals are left to the Java runtime", e);
-        }
+        // Only sun.misc.Signal hears of a second signal. JLine uses it if this Java has it.
+        org.jline.utils.Signals.register("INT", () -> received.accept(2));
+        org.jline.utils.Signals.register("TERM", () -> received.accept(15));
         return stop;
     }
 
@@ -62,19 +41,18 @@ final class Signals {
         static final String TOO_LATE =
                 "flowcut: worker stopped before all running steps had ended; they go on elsewhere after their heartbeat timeout";
 
-        private final Duration grace;
-        private final PrintWriter err;
-        private final Thread limit = Daemons.named("grace").newThread(this::end);
+        private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1, Daemons.named("grace"));
         private volatile boolean drained;
 
-        /** @param grace from {@link #begin} on */
-        GraceLimit(Duration grace, PrintWriter err) {
-            this.grace = grace;
-            this.err = err;
-        }
-
-        void begin() {
-            limit.start();
+        /** The grace period begins now. */
+        void begin(Duration grace, Terminal terminal) {
+            Runnable end = () -> {
+                if (!drained) {
+                    terminal.say(TOO_LATE);
+                }
+                Runtime.getRuntime().halt(drained ? ExitCode.DONE : ExitCode.FAILED);
+            };
+            var unused = timer.schedule(end, grace.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         /** No step depends on this process any more, so that an end at the limit is no failure. */
@@ -82,23 +60,9 @@ final class Signals {
             drained = true;
         }
 
-        private void end() {
-            try {
-                Thread.sleep(grace.toMillis());
-            } catch (InterruptedException e) {
-                // All ended in time.
-                return;
-            }
-            if (!drained) {
-                err.println(TOO_LATE);
-            }
-            Runtime.getRuntime().halt(drained ? ExitCode.DONE : ExitCode.FAILED);
-        }
-
-        /** Everything has ended. */
         @Override
         public void close() {
-            limit.interrupt();
+            timer.shutdownNow();
         }
     }
 }

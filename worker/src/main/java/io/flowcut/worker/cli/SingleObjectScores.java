@@ -9,7 +9,6 @@ import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Sequence;
 import io.flowcut.activities.evaluation.davis.WorstFrames;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.output.OutputFolder;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -20,19 +19,19 @@ import java.util.Map;
 /** What {@code flowcut evaluate davis --year 2016} prints and draws. */
 final class SingleObjectScores {
     private static final String ALL_SEQUENCES = "all sequences";
+    private static final List<Choice> CHOICES = List.of(Choice.values());
 
-    private final List<Clip> truth;
+    private final int ofTruth;
     private final Path found;
     private final List<Sequence> sequences;
 
     /** Scores those sequences of the truth that have a folder among the found ones. */
     SingleObjectScores(List<Clip> truth, Path found) {
-        this.truth = truth;
+        ofTruth = truth.size();
         this.found = found;
-        SingleObjectEvaluator evaluator = new SingleObjectEvaluator();
         sequences = truth.stream()
                 .filter(clip -> Files.isDirectory(found.resolve(clip.name())))
-                .map(clip -> evaluator.evaluate(clip, found.resolve(clip.name())))
+                .map(clip -> new SingleObjectEvaluator().evaluate(clip, found.resolve(clip.name())))
                 .toList();
         if (sequences.isEmpty()) {
             throw badInput(found, "no folder is named like a sequence of the ground truth");
@@ -41,31 +40,24 @@ final class SingleObjectScores {
 
     /** J and F of each sequence, then all metrics as means over the sequences. */
     void print(Terminal terminal) {
-        PrintWriter out = terminal.out();
-        int width = sequences.stream().mapToInt(one -> one.name().length()).reduce(ALL_SEQUENCES.length(), Math::max);
-        String name = "%-" + width + "s";
-        out.printf(name, "");
-        for (Choice choice : Choice.values()) {
-            out.printf("  %15s", choice.title());
-        }
-        out.printf("%n" + name, "sequence");
-        out.println("  %7s %7s".formatted("J", "F").repeat(Choice.values().length));
+        String name = Terminal.column(sequences.stream().map(Sequence::name), ALL_SEQUENCES);
+        terminal.printf(name, "");
+        CHOICES.forEach(choice -> terminal.printf("  %15s", choice.title()));
+        terminal.printf("%n" + name + "        J       F".repeat(CHOICES.size()) + "%n", "sequence");
         for (Sequence sequence : sequences) {
-            out.printf(name, sequence.name());
-            for (Choice choice : Choice.values()) {
-                double region = sequence.score(choice).region().mean();
+            terminal.printf(name, sequence.name());
+            for (Choice choice : CHOICES) {
+                DavisResult.Subject score = sequence.score(choice);
                 terminal.printf(
-                        "  %7.4f %7.4f",
-                        region, sequence.score(choice).contour().mean());
+                        "  %7.4f %7.4f", score.region().mean(), score.contour().mean());
             }
-            out.println();
+            terminal.printf("%n");
         }
-        out.println();
+        terminal.printf("%n");
         terminal.row(name.formatted(ALL_SEQUENCES), 8, means(Choice.FIRST).keySet());
-        for (Choice choice : Choice.values()) {
-            terminal.row(name.formatted(choice.title()), 8, means(choice).values());
-        }
-        out.printf("%d of %d sequences scored%n", sequences.size(), truth.size());
+        CHOICES.forEach(choice ->
+                terminal.row(name.formatted(choice.title()), 8, means(choice).values()));
+        terminal.printf("%d of %d sequences scored%n", sequences.size(), ofTruth);
     }
 
     private Map<String, Double> means(Choice choice) {
@@ -76,9 +68,7 @@ final class SingleObjectScores {
     /** The means over all sequences, such as {@code first/J-Mean}. */
     Map<String, Double> metrics() {
         Map<String, Double> metrics = new LinkedHashMap<>();
-        for (Choice choice : Choice.values()) {
-            means(choice).forEach((name, value) -> metrics.put(key(choice) + "/" + name, value));
-        }
+        CHOICES.forEach(choice -> means(choice).forEach((name, value) -> metrics.put(key(choice) + "/" + name, value)));
         return metrics;
     }
 
@@ -86,16 +76,12 @@ final class SingleObjectScores {
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("sequencesScored", sequences.size());
-        json.put("sequencesOfTruth", truth.size());
-        for (Choice choice : Choice.values()) {
-            json.put(key(choice), means(choice));
-        }
+        json.put("sequencesOfTruth", ofTruth);
+        CHOICES.forEach(choice -> json.put(key(choice), means(choice)));
         Map<String, Object> each = new LinkedHashMap<>();
         for (Sequence sequence : sequences) {
             Map<String, Object> scores = new LinkedHashMap<>();
-            for (Choice choice : Choice.values()) {
-                scores.put(key(choice), DavisResult.metrics(List.of(sequence.score(choice))));
-            }
+            CHOICES.forEach(choice -> scores.put(key(choice), DavisResult.metrics(List.of(sequence.score(choice)))));
             scores.put("bestTrack", sequence.best().found());
             each.put(sequence.name(), scores);
         }
@@ -107,8 +93,7 @@ final class SingleObjectScores {
         return choice.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Writes the image of the worst frames. */
-    void draw(Path sheet) {
+    void drawWorstFrames(Path sheet) {
         Path file = sheet.toAbsolutePath().normalize();
         OutputFolder.around(file).write(file.getFileName().toString(), new WorstFrames().process(sequences, found));
     }

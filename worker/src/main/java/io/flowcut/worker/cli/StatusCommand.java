@@ -51,14 +51,13 @@ final class StatusCommand extends BaseCommand {
     public Integer call() throws InterruptedException {
         try (RemoteService service = temporal.connect(environment())) {
             Jobs jobs = new Jobs(service.client(), price);
-            return job == null ? list(jobs) : show(jobs);
+            if (job != null) {
+                return show(jobs);
+            }
+            List<JobStatus> all = jobs.list(MOST_LISTED);
+            print(Map.of("jobs", all), StatusTable.of(all));
+            return ExitCode.DONE;
         }
-    }
-
-    private int list(Jobs jobs) {
-        List<JobStatus> all = jobs.list(MOST_LISTED);
-        print(Map.of("jobs", all), StatusTable.of(all));
-        return ExitCode.DONE;
     }
 
     /** Shows a job, and where it is to be followed, again and again until it has ended. */

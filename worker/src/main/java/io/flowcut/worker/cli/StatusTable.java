@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -18,7 +19,7 @@ final class StatusTable {
         row(text, format, "STATE", "STAGE", "DONE", "LEFT", "STARTED", "JOB");
         for (JobStatus job : jobs) {
             String done = job.total() > 0 ? job.done() + "/" + job.total() + " " + job.unit() : "";
-            String left = job.open() && job.etaSeconds() >= 0 ? ProgressDisplay.readable(job.etaSeconds()) : "";
+            String left = job.open() && job.etaSeconds() >= 0 ? readable(job.etaSeconds()) : "";
             row(text, format, job.state(), job.stage(), done, left, job.startedAt(), job.job());
         }
         return text.toString();
@@ -30,8 +31,7 @@ final class StatusTable {
         row(text, "job      %s", job.job());
         String stage = job.stage().isEmpty() ? "" : ", stage " + job.stage();
         row(text, "state    %s%s%s", job.state(), stage, job.message().isEmpty() ? "" : ": " + job.message());
-        String time = ProgressDisplay.readable(job.seconds());
-        row(text, "started  %s, %s %s", job.startedAt(), job.open() ? "running for" : "took", time);
+        row(text, "started  %s, %s %s", job.startedAt(), job.open() ? "running for" : "took", readable(job.seconds()));
         if (job.total() > 0) {
             row(text, "%-8s %s", job.unit(), amount(job));
         }
@@ -51,9 +51,8 @@ final class StatusTable {
     }
 
     private static void gpu(StringBuilder text, JobStatus.Gpu gpu) {
-        String time = ProgressDisplay.readable(gpu.seconds());
         String format = "GPU      %s; %d frames computed on any queue, %d of them twice";
-        row(text, format, time, gpu.frames(), gpu.framesTwice());
+        row(text, format, readable(gpu.seconds()), gpu.frames(), gpu.framesTwice());
         if (gpu.cost() > 0) {
             row(text, "cost     %.2f so far, %.2f expected", gpu.cost(), gpu.expectedCost());
         }
@@ -108,8 +107,8 @@ final class StatusTable {
         if (job.work() != null) {
             text.append(", ").append(job.work().inWords());
         }
-        if (job.training() != null) {
-            JobStatus.Training training = job.training();
+        JobStatus.Training training = job.training();
+        if (training != null) {
             if (training.rounds() > 1 && training.round() > 0) {
                 text.append(", round ").append(training.round()).append('/').append(training.rounds());
             }
@@ -125,9 +124,19 @@ final class StatusTable {
 
     /** Units done, how fast, and how long the others will take. */
     private static String amount(JobStatus job) {
-        String left =
-                job.open() && job.etaSeconds() >= 0 ? ", " + ProgressDisplay.readable(job.etaSeconds()) + " left" : "";
+        String left = job.open() && job.etaSeconds() >= 0 ? ", " + readable(job.etaSeconds()) + " left" : "";
         return String.format(Locale.ROOT, "%d of %d, %.2f/s%s", job.done(), job.total(), job.perSecond(), left);
+    }
+
+    /** A time in words. */
+    static String readable(double seconds) {
+        Duration time = Duration.ofSeconds(Math.round(seconds));
+        if (time.toHours() > 0) {
+            return String.format(Locale.ROOT, "%d h %02d min", time.toHours(), time.toMinutesPart());
+        }
+        return time.toMinutes() > 0
+                ? String.format(Locale.ROOT, "%d min %02d s", time.toMinutes(), time.toSecondsPart())
+                : time.toSeconds() + " s";
     }
 
     private static void row(StringBuilder text, String format, Object... values) {

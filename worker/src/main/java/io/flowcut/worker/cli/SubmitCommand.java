@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.MetricsConfig;
@@ -80,17 +81,15 @@ final class SubmitCommand extends BaseCommand {
     private TemporalOptions temporal;
 
     @Override
-    public Integer call() {
-        if (priority < 1 || priority > 5) {
-            throw misused("--priority: " + priority + " is not allowed; allowed: 1 to 5");
-        }
+    void execute() {
+        require(priority >= 1 && priority <= 5, "--priority: " + priority + " is not allowed; allowed: 1 to 5");
         Priority order = Priority.newBuilder()
                 .setPriorityKey(priority)
                 .setFairnessKey(fairnessKey)
                 .build();
         FlowCutConfig loaded = loadWithModel(config, videos.settings(), StorageConfig::shared);
         JobOutput output = JobOutput.of(out);
-        LabelJob job = new LabelJob(videos.inputs(), videos.name().orElseGet(output::name));
+        LabelJob job = new LabelJob(videos.inputs, videos.name.orElseGet(output::name));
         // Traces begin here; metrics are a worker's.
         try (Observability traces = Observability.start(MetricsConfig.DEFAULT, environment());
                 RemoteService service = temporal.connect(environment(), traces);
@@ -103,21 +102,21 @@ final class SubmitCommand extends BaseCommand {
                 // Its workers find the videos.
                 var state = new Jobs(service.client()).submit(learning, storage, order, existing);
                 print(new LabelJob.Submitted(learning.id(), 0, state), output);
-                return ExitCode.DONE;
+                return;
             }
-            print(
-                    job.submit(
-                            service.client(), storage, loaded.pipeline(), output, order, existing, others, this::note),
-                    output);
+            var submitted = job.submit(
+                    service.client(), storage, loaded.pipeline(), output, order, existing, others, this::note);
+            print(submitted, output);
         }
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline())) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
-        return ExitCode.DONE;
     }
 
     private void print(LabelJob.Submitted job, JobOutput output) {
         if (json.wanted) {
+            // No videos are known where the workers find them.
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT)
             record Result(String job, String state, int videos, String output) {}
             String state = job.state().name().toLowerCase(Locale.ROOT);
             terminal().json(new Result(job.id(), state, job.videos(), output.uri()));
@@ -128,7 +127,7 @@ final class SubmitCommand extends BaseCommand {
             case RUNNING -> "is running already";
             case DONE -> "is done already (--again runs it again)";
         };
-        terminal().err().println("job " + what + "; output " + output.uri());
-        terminal().out().println(job.id());
+        terminal().say("job " + what + "; output " + output.uri());
+        println(job.id());
     }
 }

@@ -25,7 +25,7 @@ final class TemporalCommand extends BaseCommand {
         private TemporalOptions temporal;
 
         @Override
-        public Integer call() {
+        void execute() {
             try (RemoteService service = temporal.connect(environment())) {
                 List<String> registered = new ServiceSetup(service.client()).registerSearchAttributes();
                 String done = registered.isEmpty()
@@ -33,7 +33,6 @@ final class TemporalCommand extends BaseCommand {
                         : "registered " + String.join(", ", registered);
                 printf("%s in the namespace %s%n", done, service.connection().namespace());
             }
-            return ExitCode.DONE;
         }
     }
 
@@ -56,19 +55,17 @@ final class TemporalCommand extends BaseCommand {
         private TemporalOptions temporal;
 
         @Override
-        public Integer call() {
+        void execute() {
             FlowCutConfig loaded = config.load(environment());
             WorkerDeploymentVersion own = ServiceSetup.version(loaded.worker())
                     .orElseThrow(() -> FlowCutException.config("worker.deployment: is empty; it names the deployment"));
             WorkerDeploymentVersion version =
                     buildId == null ? own : new WorkerDeploymentVersion(own.getDeploymentName(), buildId);
-            List<String> removed;
             try (RemoteService service = temporal.connect(environment())) {
-                removed = new ServiceSetup(service.client()).makeCurrent(version);
+                List<String> removed = new ServiceSetup(service.client()).makeCurrent(version);
+                String also = removed.isEmpty() ? "" : "; removed " + String.join(", ", removed);
+                printf("%s is the current version of %s%s%n", version.getBuildId(), version.getDeploymentName(), also);
             }
-            String also = removed.isEmpty() ? "" : "; removed " + String.join(", ", removed);
-            printf("%s is the current version of %s%s%n", version.getBuildId(), version.getDeploymentName(), also);
-            return ExitCode.DONE;
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Which Temporal service a command talks to. */
-public final class TemporalOptions {
+final class TemporalOptions {
     @Option(
             names = "--temporal",
             paramLabel = "HOST:PORT",
@@ -19,11 +19,10 @@ public final class TemporalOptions {
                     "Address of the Temporal service; overrides TEMPORAL_ADDRESS. The other TEMPORAL_* variables, or a"
                             + " profile, set the namespace, TLS and the API key. Jobs on a service need a storage.uri that all of"
                             + " its workers share.")
-    String address;
+    private Optional<String> address = Optional.empty();
 
-    /** Whether a service was asked for. */
     boolean named(Map<String, String> environment) {
-        return address != null || TemporalConnection.named(environment);
+        return address.isPresent() || TemporalConnection.named(environment);
     }
 
     /** The service that a run with a worker of its own is on: the one that was asked for, or else the embedded one. */
@@ -35,8 +34,8 @@ public final class TemporalOptions {
         return connect(environment, Observability.off());
     }
 
-    /** Connects, and shows what goes over the connection. */
+    /** Connects with metrics and traces. */
     RemoteService connect(Map<String, String> environment, Observability observability) {
-        return new RemoteService(TemporalConnection.load(Optional.ofNullable(address), environment), observability);
+        return new RemoteService(TemporalConnection.load(address, environment), observability);
     }
 }

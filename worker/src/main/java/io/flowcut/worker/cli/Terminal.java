@@ -1,9 +1,12 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.io.PrintWriter;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Where the program writes: results to standard output, everything else to standard error.
@@ -11,10 +14,17 @@ import java.util.Locale;
  * @param interactive whether a person watches standard error
  */
 public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
+    /** Whether the log has JSON lines. Here and not in {@link Logging}, which {@code --help} need not load. */
+    static volatile boolean jsonLog;
 
-    /** Prints a result, with the numbers of no country. */
+    /** Prints a result, with numbers in the same format in every locale. */
     void printf(String format, Object... values) {
         out.printf(Locale.ROOT, format, values);
+    }
+
+    /** The format of a column that has room for some names, and for that of their total. */
+    static String column(Stream<String> names, String total) {
+        return "%-" + names.mapToInt(String::length).reduce(total.length(), Math::max) + "s";
     }
 
     /** Prints a row of a table of metrics, in which fractions have four decimals. */
@@ -24,9 +34,28 @@ public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
         out.println();
     }
 
-    /** Says a line on standard error. */
+    void warn(List<String> warnings) {
+        warnings.forEach(warning -> out.println("warning: " + warning));
+    }
+
+    /** Prints what became of videos that failed, and why. */
+    void failures(String outcome, Stream<FailedVideo> videos) {
+        videos.forEach(video -> out.println(outcome + " " + video.videoId() + ": " + video.message()));
+    }
+
+    /** Says something on standard error. It lies between the lines of the log, and so is JSON when those are. */
+    void say(String text) {
+        if (jsonLog) {
+            text.lines().filter(line -> !line.isBlank()).forEach(line -> err.print(JsonLog.info(line.strip())));
+        } else {
+            err.println(text);
+        }
+        err.flush();
+    }
+
+    /** The same after the name of the program. */
     void note(String line) {
-        err.println("flowcut: " + line);
+        say("flowcut: " + line);
     }
 
     /** The one line of JSON that ends the output of a command with {@code --json}. */

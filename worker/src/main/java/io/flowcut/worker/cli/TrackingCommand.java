@@ -33,23 +33,19 @@ final class TrackingCommand extends BaseCommand {
         private ConfigOptions config;
 
         @Override
-        public Integer call() {
+        void execute() {
             StorageConfig storage = config.load(environment()).storage();
-            Pushed pushed;
             try {
-                pushed = program().tracking().push(Location.of(out), storage);
+                Pushed pushed = tracking().push(Location.of(out), storage);
+                int runs = pushed.pages().size();
+                printf("sent %d events of %d runs%n", pushed.events(), runs);
+                terminal().warn(pushed.leftOut());
+                if (pushed.trouble().isPresent()) {
+                    throw new TrackingException("not sent: " + pushed.trouble().get());
+                }
             } catch (TrackingException e) {
                 throw new FlowCutException(ErrorType.TRACKING, String.valueOf(e.getMessage()), e);
             }
-            printf(
-                    "sent %d events of %d runs%n",
-                    pushed.events(), pushed.pages().size());
-            pushed.leftOut().forEach(line -> terminal().out().println("warning: " + line));
-            if (pushed.trouble().isPresent()) {
-                throw new FlowCutException(
-                        ErrorType.TRACKING, "not sent: " + pushed.trouble().get());
-            }
-            return ExitCode.DONE;
         }
     }
 }

@@ -8,7 +8,6 @@ import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -84,7 +83,7 @@ final class TrainCommand extends BaseCommand {
     private TemporalOptions temporal;
 
     @Override
-    public Integer call() {
+    void execute() {
         FlowCutConfig settings = config.load(
                 environment(), preset.settings(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
         settings.training().checkSizes();
@@ -92,54 +91,40 @@ final class TrainCommand extends BaseCommand {
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Job.Kind<TrainingResult> job = Submissions.training(
                 data, name == null ? folderName : name, Optional.of(register).filter(model -> !model.isBlank()));
-        program().tracking().artifactTrouble().ifPresent(this::note);
-        return run(job, settings, folder.toString(), temporal.services(environment()), output, this::print);
+        tracking().artifactTrouble().ifPresent(this::note);
+        TrainingResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
+        output.report(terminal(), json(result), () -> {
+            result.rounds().forEach(round -> println(line(round)));
+            terminal().warn(result.warnings());
+            result.runUrl().ifPresent(url -> println("MLflow: " + url));
+            println("model: " + Location.of(result.modelUri()));
+        });
     }
 
-    private int print(TrainingResult result) {
-        PrintWriter text = terminal().out();
-        if (!output.quiet) {
-            result.rounds().forEach(round -> text.println(line(round)));
-            result.warnings().forEach(warning -> text.println("warning: " + warning));
-            result.runUrl().ifPresent(url -> text.println("MLflow: " + url));
-            text.println("model: " + Location.of(result.modelUri()));
-        }
-        if (output.json) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("state", "done");
-            json.put("best", result.best());
-            json.put("steps", result.bestRound().model().step());
-            result.bestRound().model().validation().ifPresent(metrics -> {
-                json.put("ap50", metrics.ap50());
-                json.put("ap", metrics.ap());
-            });
-            json.put("rounds", result.rounds().size());
-            json.put("model", result.modelUri());
-            result.runUrl().ifPresent(url -> json.put("mlflow", url));
-            json.put("warnings", result.warnings());
-            terminal().json(json);
-        }
-        return ExitCode.DONE;
+    private static Map<String, Object> json(TrainingResult result) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("state", "done");
+        json.put("best", result.best());
+        json.put("steps", result.bestRound().model().step());
+        result.bestRound().model().validation().ifPresent(metrics -> {
+            json.put("ap50", metrics.ap50());
+            json.put("ap", metrics.ap());
+        });
+        json.put("rounds", result.rounds().size());
+        json.put("model", result.modelUri());
+        result.runUrl().ifPresent(url -> json.put("mlflow", url));
+        json.put("warnings", result.warnings());
+        return json;
     }
 
     private static String line(RoundResult round) {
         String metrics = round.model()
                 .validation()
-                .map(best -> String.format(
-                        Locale.ROOT,
-                        "AP50 %.1f, AP %.1f on %d validation segments",
-                        100 * best.ap50(),
-                        100 * best.ap(),
-                        best.segments()))
+                .map(best -> String.format(Locale.ROOT, "AP50 %.1f, AP %.1f", 100 * best.ap50(), 100 * best.ap())
+                        + " on " + best.segments() + " validation segments")
                 .orElse("not validated");
-        return String.format(
-                Locale.ROOT,
-                "round %d: %d steps%s, model of step %d: %s%s",
-                round.round(),
-                round.steps(),
-                round.early() ? " (ended early)" : "",
-                round.model().step(),
-                metrics,
-                round.counts() ? "" : "; not better, left out");
+        return "round " + round.round() + ": " + round.steps() + " steps" + (round.early() ? " (ended early)" : "")
+                + ", model of step " + round.model().step() + ": " + metrics
+                + (round.counts() ? "" : "; not better, left out");
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What is labelled, and what the dataset is called. */
-public final class VideoOptions {
+final class VideoOptions {
     /** Said wherever classes suggest that the labels are complete. */
     static final String NOT_EVERY_INSTANCE =
             "objects that FlowCut did not find, such as those that stand still, count as background in these labels; label with --detector to get every instance of a class";
@@ -22,10 +22,10 @@ public final class VideoOptions {
             description =
                     "A video file or TIFF stack, a folder of frames, a folder of either, or a list (text, CSV, JSON lines);"
                             + " each may be s3://bucket/key.")
-    private List<String> inputs;
+    List<String> inputs;
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the dataset; default: that of the folder.")
-    private String name;
+    Optional<String> name = Optional.empty();
 
     @Option(
             names = "--start",
@@ -186,16 +186,6 @@ public final class VideoOptions {
     static String forAllWorkers(String model) {
         boolean folder = !model.contains(":") && (model.contains("/") || Files.isDirectory(Path.of(model)));
         return folder ? Path.of(model).toAbsolutePath().normalize().toString() : model;
-    }
-
-    /** Videos as they were typed, at least one. */
-    List<String> inputs() {
-        return List.copyOf(inputs);
-    }
-
-    /** The name of the dataset, where one was given. */
-    Optional<String> name() {
-        return Optional.ofNullable(name);
     }
 
     /** Whether a run names its tracks by a list of classes, but does not look for every instance of these. */

@@ -65,10 +65,9 @@ final class WorkerCommand extends BaseCommand {
     public Integer call() throws InterruptedException {
         FlowCutConfig loaded = config.load(environment());
         Set<WorkerQueue> polled = WorkerQueue.parse(queues);
-        StopSignal stop = Signals.install(terminal().err(), Signals.DRAINING);
-        Duration grace =
-                Duration.ofSeconds(Math.max(LEAST_GRACE_SECONDS, loaded.worker().gracePeriod()));
-        try (Signals.GraceLimit limit = new Signals.GraceLimit(grace, terminal().err());
+        StopSignal stop = Signals.install(terminal(), Signals.DRAINING);
+        int grace = Math.max(LEAST_GRACE_SECONDS, loaded.worker().gracePeriod());
+        try (Signals.GraceLimit limit = new Signals.GraceLimit();
                 Observability observability = Observability.start(loaded.metrics(), environment());
                 RemoteService service = temporal.connect(environment(), observability);
                 WorkerProcess worker = new WorkerProcess(service, loaded, polled, program().pipeline, observability)) {
@@ -77,16 +76,17 @@ final class WorkerCommand extends BaseCommand {
                 worker.makeCurrent();
             }
             // A container's log has both streams.
-            terminal().out().print(Messages.formatted("worker ready: " + worker.description()));
+            String ready = "worker ready: " + worker.description();
+            printf("%s", Terminal.jsonLog ? JsonLog.info(ready) : ready + System.lineSeparator());
             terminal().out().flush();
             boolean idle = false;
             while (!idle && !stop.await(LOOK_MILLISECONDS)) {
                 idle = untilIdle > 0 && worker.idleFor(Duration.ofSeconds(untilIdle));
             }
-            limit.begin();
+            limit.begin(Duration.ofSeconds(grace), terminal());
             Drained drained = worker.drain();
             if (drained == Drained.ABANDONED) {
-                terminal().err().println(Signals.GraceLimit.TOO_LATE);
+                terminal().say(Signals.GraceLimit.TOO_LATE);
                 return ExitCode.FAILED;
             }
             limit.drained();

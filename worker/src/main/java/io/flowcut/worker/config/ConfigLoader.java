@@ -3,24 +3,27 @@ package io.flowcut.worker.config;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.Spelling;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,45 +34,32 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  * FLOWCUT_NCUT_TAU}, then {@code section.key=value} assignments from the command line. Every problem is a
  * {@link FlowCutException} of type Config with one line that names the key.
  */
-public final class ConfigLoader {
+public record ConfigLoader(Map<String, String> environment) {
     static final String ENVIRONMENT_PREFIX = "FLOWCUT_";
 
     /** Variables that Kubernetes sets in every pod for a service whose name begins with flowcut. */
     private static final Pattern SERVICE_VARIABLE =
             Pattern.compile("(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT(_\\d.*)?)");
 
-    private static final ConfigSchema SCHEMA = new ConfigSchema();
-    private final Map<String, String> environment;
-
-    /**
-     * @param environment environment variables of the process; those without the prefix {@code FLOWCUT_} are not looked
-     *     at
-     */
-    public ConfigLoader(Map<String, String> environment) {
-        this.environment = Map.copyOf(environment);
-    }
+    private static final Map<String, ConfigKey> KEYS =
+            Maps.uniqueIndex(ConfigSchema.keys(FlowCutConfig.DEFAULT), ConfigKey::key);
 
     public FlowCutConfig load(Optional<Path> file, List<String> assignments) {
         return load(Map.of(), file, assignments);
     }
 
-    /**
-     * Loads the configuration on top of settings that take the place of the defaults, such as those of a {@link Preset}.
-     *
-     * @param base settings by key
-     * @param assignments {@code section.key=value}, in order
-     */
+    /** @param base settings by key that take the place of the defaults, such as those of a {@link Preset} */
     public FlowCutConfig load(Map<String, Object> base, Optional<Path> file, List<String> assignments) {
         Map<String, Object> given = new LinkedHashMap<>(base);
-        file.ifPresent(path -> readFile(path, given));
-        readEnvironment(given);
+        file.ifPresent(path -> given.putAll(flatten(path.toString(), "", readFile(path))));
+        given.putAll(readEnvironment());
         for (String assignment : assignments) {
             int equals = assignment.indexOf('=');
             if (equals < 1) {
                 throw FlowCutException.config(
                         "--set " + assignment + ": expected section.key=value, such as ncut.tau=0.3");
             }
-            ConfigKey key = SCHEMA.require(assignment.substring(0, equals).trim(), "--set");
+            ConfigKey key = require(assignment.substring(0, equals).trim(), "--set");
             given.put(key.key(), key.parse(assignment.substring(equals + 1)));
         }
         return build(given);
@@ -83,19 +73,15 @@ public final class ConfigLoader {
      * @param parts of the configuration that a request decides; what belongs to workers is refused
      */
     public static FlowCutConfig ofRequest(Map<String, Object> settings, Record... parts) {
-        Map<String, Object> given = new LinkedHashMap<>();
-        flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
-        List<String> allowed = Stream.of(parts)
-                .flatMap(part -> ConfigSchema.values(part).keySet().stream())
-                .map(ConfigKey::key)
-                .toList();
+        Map<String, Object> given = flatten("settings", "", Json.COMPACT.valueToTree(settings));
+        Set<String> allowed = ConfigSchema.values(parts).keySet();
         for (String key : given.keySet()) {
             if (!allowed.contains(key)) {
-                throw FlowCutException.config("settings: " + key + " is not for a request; allowed: "
-                        + allowed.stream()
-                                .map(name -> name.substring(0, name.indexOf('.')))
-                                .distinct()
-                                .collect(Collectors.joining(".*, ", "", ".*")));
+                String sections = allowed.stream()
+                        .map(name -> name.replaceFirst("[.].*", ".*"))
+                        .distinct()
+                        .collect(Collectors.joining(", "));
+                throw FlowCutException.config("settings: " + key + " is not for a request; allowed: " + sections);
             }
         }
         return build(given);
@@ -103,9 +89,7 @@ public final class ConfigLoader {
 
     /** Loads the settings that run.json has recorded. */
     public static FlowCutConfig ofRun(JsonNode sections) {
-        Map<String, Object> given = new LinkedHashMap<>();
-        flatten("run.json", "", sections, given);
-        return build(given);
+        return build(flatten("run.json", "", sections));
     }
 
     /** The settings, by their keys, with which a request gets the labelling, assembly and training of a configuration. */
@@ -113,12 +97,10 @@ public final class ConfigLoader {
         // A backbone brings defaults of its own.
         Map<String, Object> backbone =
                 Map.of("network.backbone", config.training().network().backbone());
-        Map<String, Object> usual = computing(FlowCutConfig.DEFAULT);
-        Map<String, Object> withBackbone = computing(build(backbone));
         Map<String, Object> settings = computing(config);
-        settings.entrySet()
-                .removeIf(one -> usual.entrySet().contains(one)
-                        && withBackbone.entrySet().contains(one));
+        Map<String, Object> usual = computing(FlowCutConfig.DEFAULT);
+        usual.entrySet().retainAll(computing(build(backbone)).entrySet());
+        usual.forEach(settings::remove);
         if (config.pipeline().prompts().learn()) {
             // Learning has another default.
             settings.putAll(backbone);
@@ -127,21 +109,13 @@ public final class ConfigLoader {
     }
 
     private static Map<String, Object> computing(FlowCutConfig config) {
-        Map<String, Object> settings = new TreeMap<>();
-        Stream.of(config.pipeline(), config.assembly(), config.training())
-                .forEach(part -> ConfigSchema.values(part).forEach((key, value) -> settings.put(key.key(), value)));
-        return settings;
+        return new TreeMap<>(ConfigSchema.values(config.pipeline(), config.assembly(), config.training()));
     }
 
-    /**
-     * Loads the configuration of a worker inside another application.
-     *
-     * @param settings values by key, or by section and name; they win over the environment
-     */
+    /** Loads the configuration of a worker inside another application, whose settings win over the environment. */
     public FlowCutConfig ofApplication(Map<String, ?> settings) {
-        Map<String, Object> given = new LinkedHashMap<>();
-        readEnvironment(given);
-        flatten("settings", "", Json.COMPACT.valueToTree(settings), given);
+        Map<String, Object> given = readEnvironment();
+        given.putAll(flatten("settings", "", Json.COMPACT.valueToTree(settings)));
         return build(given);
     }
 
@@ -149,13 +123,16 @@ public final class ConfigLoader {
         return (FlowCutConfig) ConfigSchema.rebuild(FlowCutConfig.DEFAULT, Preset.Training.forBackbone(given));
     }
 
-    private static void readFile(Path file, Map<String, Object> given) {
-        JsonNode root;
-        ObjectMapper mapper = new YAMLMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    private static JsonNode readFile(Path file) {
         byte[] content = new byte[0];
         try {
             content = Files.readAllBytes(file);
-            root = mapper.readTree(content);
+            JsonNode root = new YAMLMapper()
+                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                    .readTree(content);
+            if (root.isObject() || root.isMissingNode() || root.isNull()) {
+                return root;
+            }
         } catch (NoSuchFileException e) {
             throw FlowCutException.config(file + ": no such configuration file", e);
         } catch (JsonProcessingException e) {
@@ -163,25 +140,16 @@ public final class ConfigLoader {
         } catch (IOException e) {
             throw FlowCutException.config(file + ": cannot be read: " + e.getMessage(), e);
         }
-        if (root.isMissingNode() || root.isNull()) {
-            return;
-        }
-        if (!root.isObject()) {
-            throw FlowCutException.config(
-                    file + ": expected sections with keys, such as \"ncut:\" and below it \"tau: 0.3\"");
-        }
-        flatten(file.toString(), "", root, given);
+        throw FlowCutException.config(
+                file + ": expected sections with keys, such as \"ncut:\" and below it \"tau: 0.3\"");
     }
 
     private static String cause(JsonProcessingException e, byte[] content) {
         // The parser's first line says only what it was doing, such as "while scanning for the next token".
         if (e.getCause() instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
             int line = marked.getProblemMark().getLine();
-            boolean tab = new String(content, StandardCharsets.UTF_8)
-                    .lines()
-                    .skip(line)
-                    .limit(1)
-                    .anyMatch(text -> text.matches(" *\t.*"));
+            Stream<String> lines = new String(content, StandardCharsets.UTF_8).lines();
+            boolean tab = lines.skip(line).findFirst().orElse("").matches(" *\t.*");
             return "line " + (line + 1) + ": "
                     + (tab ? "it is indented with a tab; YAML allows only spaces" : marked.getProblem());
         }
@@ -189,67 +157,79 @@ public final class ConfigLoader {
         return where + e.getOriginalMessage().lines().findFirst().orElse("");
     }
 
-    private static void flatten(String source, String prefix, JsonNode node, Map<String, Object> given) {
-        for (Map.Entry<String, JsonNode> property : node.properties()) {
-            String name = prefix + property.getKey();
-            JsonNode value = property.getValue();
-            if (value.isObject() && SCHEMA.find(name).isEmpty()) {
-                flatten(source, name + ".", value, given);
-            } else if (!value.isNull() || !SCHEMA.hasSection(name)) {
-                ConfigKey key = SCHEMA.require(name, source);
-                if (value.isArray() && key.section().equals("classes") && key.type() == String.class) {
-                    value = TextNode.valueOf(joined(key, value));
-                }
-                if (!value.isValueNode()) {
-                    throw Settings.invalid(key.key(), value, key.expected());
-                }
-                given.put(key.key(), key.parse(value.isNull() ? "" : value.asText()));
+    /** The values below a node by their keys. */
+    private static Map<String, Object> flatten(String source, String prefix, JsonNode node) {
+        Map<String, Object> given = new LinkedHashMap<>();
+        node.forEachEntry((property, value) -> {
+            String name = prefix + property;
+            if (value.isObject() && !KEYS.containsKey(name)) {
+                given.putAll(flatten(source, name + ".", value));
+            } else if (!value.isNull() || !isSection(name)) {
+                ConfigKey key = require(name, source);
+                given.put(name, key.parse(text(key, value)));
+            }
+        });
+        return given;
+    }
+
+    private static String text(ConfigKey key, JsonNode value) {
+        if (value.isValueNode()) {
+            return value.isNull() ? "" : value.asText();
+        }
+        // Class names and phrases may be given as a list.
+        if (!value.isArray() || !key.section().equals("classes") || key.type() != String.class) {
+            throw Settings.invalid(key.key(), value, key.expected());
+        }
+        for (JsonNode entry : value) {
+            if (!entry.isTextual() || entry.asText().isBlank() || entry.asText().contains(",")) {
+                throw Settings.invalid(key.key(), value, "a list of texts that are not empty and have no comma");
             }
         }
+        return value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
     }
 
-    /** Class names and phrases may be given as a list. */
-    private static String joined(ConfigKey key, JsonNode list) {
-        if (list.valueStream()
-                .anyMatch(entry -> !entry.isTextual()
-                        || entry.asText().isBlank()
-                        || entry.asText().contains(","))) {
-            throw Settings.invalid(key.key(), list, "a list of texts that are not empty and have no comma");
-        }
-        return list.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
-    }
-
-    private void readEnvironment(Map<String, Object> given) {
-        Map<String, ConfigKey> byVariable = Maps.uniqueIndex(SCHEMA.keys(), ConfigKey::environmentName);
+    private Map<String, Object> readEnvironment() {
+        Map<String, ConfigKey> byVariable = Maps.uniqueIndex(KEYS.values(), ConfigKey::environmentName);
+        Map<String, Object> given = new LinkedHashMap<>();
         new TreeMap<>(environment).forEach((variable, value) -> {
-            if (!variable.startsWith(ENVIRONMENT_PREFIX)) {
-                return;
-            }
             ConfigKey key = byVariable.get(variable);
             if (key != null) {
                 given.put(key.key(), key.parse(value));
-                return;
-            }
-            String rest = variable.substring(ENVIRONMENT_PREFIX.length());
-            String section = rest.contains("_") ? rest.substring(0, rest.indexOf('_')) : rest;
-            // Other FLOWCUT_ variables belong to the launcher or to the cluster.
-            if (SCHEMA.hasSection(section.toLowerCase(Locale.ROOT))
-                    && !SERVICE_VARIABLE.matcher(rest).matches()) {
-                SCHEMA.require(camel(rest), "environment variable " + variable);
+            } else if (variable.startsWith(ENVIRONMENT_PREFIX)) {
+                refuseIfMisspelled(variable);
             }
         });
+        return given;
     }
 
-    /** {@code NCUT_MAX_MASKS} to {@code ncut.maxMasks}. */
-    private static String camel(String screaming) {
-        int dot = screaming.indexOf('_');
-        if (dot < 0) {
-            return screaming.toLowerCase(Locale.ROOT);
+    /** Variables that name no section belong to the launcher or to the cluster. */
+    private static void refuseIfMisspelled(String variable) {
+        String rest = variable.substring(ENVIRONMENT_PREFIX.length());
+        String[] parts = rest.toLowerCase(Locale.ROOT).split("_", 2);
+        if (isSection(parts[0]) && !SERVICE_VARIABLE.matcher(rest).matches()) {
+            Matcher words = Pattern.compile("_([a-z0-9])").matcher(String.join(".", parts));
+            String name = words.replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
+            require(name, "environment variable " + variable);
         }
-        String name = screaming.substring(dot + 1).toLowerCase(Locale.ROOT);
-        String joined = Pattern.compile("_([a-z0-9])")
-                .matcher(name)
-                .replaceAll(match -> match.group(1).toUpperCase(Locale.ROOT));
-        return screaming.substring(0, dot).toLowerCase(Locale.ROOT) + "." + joined;
+    }
+
+    private static boolean isSection(String name) {
+        return KEYS.values().stream().anyMatch(key -> key.section().equals(name));
+    }
+
+    /** @param source where the name stands, for the message that suggests the nearest known key */
+    private static ConfigKey require(String name, String source) {
+        ConfigKey known = KEYS.get(name);
+        if (known != null) {
+            return known;
+        }
+        String ending = name.substring(name.lastIndexOf('.') + 1);
+        String nearest = Collections.min(KEYS.keySet(), Comparator.comparingInt(key -> {
+            int distance = Spelling.distance(name, key);
+            // A right name in the wrong section is nearer than its letters say.
+            return key.endsWith(ending) ? Math.min(distance, 1) : distance;
+        }));
+        throw FlowCutException.config(
+                source + ": unknown key " + name + "; did you mean " + nearest + "? (flowcut config lists all keys)");
     }
 }

@@ -1,12 +1,12 @@
 package io.flowcut.worker.config;
 
 import io.flowcut.workflows.config.NetworkConfig;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Settings that belong together: the paper's method with its own models, from the exact one to cheaper ones, and the best labels. A preset
@@ -38,21 +38,17 @@ public enum Preset {
 
     /** The preset of a name as users type it. */
     public static Optional<Preset> named(String name) {
-        return Stream.of(values())
-                .filter(preset -> preset.label().equalsIgnoreCase(name))
-                .findFirst()
-                .or(() -> Optional.ofNullable(EARLIER_NAMES.get(name.toLowerCase(Locale.ROOT))));
+        Map<String, Preset> presets = new HashMap<>(EARLIER_NAMES);
+        List.of(values()).forEach(preset -> presets.put(preset.toString(), preset));
+        return Optional.ofNullable(presets.get(name.toLowerCase(Locale.ROOT)));
     }
 
-    public static String names() {
-        return Stream.of(values()).map(Preset::label).collect(Collectors.joining(", "));
-    }
-
-    private String label() {
+    @Override
+    public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Settings of a training that belong together; the same wins over them. */
+    /** Settings of a training that belong together. All other sources override them. */
     public enum Training {
         /** A head on the DINOv2 that ships with FlowCut: the defaults. */
         DINOV2,
@@ -65,86 +61,66 @@ public enum Preset {
 
         private static final String BACKBONE = "network.backbone";
 
+        /** Stands where a preset leaves a setting alone. */
+        private static final Object USUAL = new Object();
+
+        private record Row(String key, Object tiny, Object r50, Object scene) {}
+
+        private static final List<Row> TABLE = List.of(
+                new Row(BACKBONE, "tiny", "resnet50", NetworkConfig.SCENE),
+                new Row("network.head", "", "", ""),
+                new Row("network.height", 96, 384, 96),
+                new Row("network.width", 160, 640, 96),
+                new Row("network.channels", 64, 256, 16),
+                new Row("network.heads", 4, 8, USUAL),
+                new Row("network.queries", 12, 100, 1000),
+                new Row("network.layers", 3, 9, USUAL),
+                new Row("network.feedForward", 128, 2048, USUAL),
+                new Row("network.encoderLayers", 2, 6, USUAL),
+                new Row("network.motion", true, false, USUAL),
+                new Row("network.look", true, false, USUAL),
+                new Row("network.fineMasks", true, false, USUAL),
+                new Row("network.deformable", USUAL, true, USUAL),
+                new Row("training.steps", 1800, 6000, 2400),
+                new Row("training.batch", 4, 4, 4),
+                new Row("training.learningRate", 1e-3, 1e-4, 6e-3),
+                new Row("training.clipFrames", 2, 2, USUAL),
+                new Row("training.accumulation", USUAL, 4, USUAL),
+                new Row("training.backboneRate", USUAL, 0.1, USUAL),
+                new Row("training.warmupSteps", USUAL, 10, USUAL),
+                new Row("training.schedule", USUAL, "step", USUAL),
+                new Row("training.clipNorm", USUAL, 0.01, 2.0),
+                new Row("training.validationSteps", USUAL, 1000, USUAL),
+                new Row("training.lossPoints", USUAL, 12544, USUAL),
+                new Row("training.checkpointSteps", USUAL, USUAL, 240),
+                new Row("training.logSteps", USUAL, USUAL, 25),
+                new Row("augmentation.scaleMin", 1.0, 0.75, USUAL),
+                new Row("augmentation.scaleMax", 1.2, 1.5, USUAL),
+                new Row("augmentation.copyPaste", 0.0, 0.3, USUAL),
+                new Row("augmentation.colour", 0.1, 0.3, USUAL));
+
         /** Given settings on top of what suits their backbone: a residual one needs those of {@link #TINY}. Learning from prompts takes {@link #SCENE}. */
         static Map<String, Object> forBackbone(Map<String, Object> given) {
             boolean learns = Boolean.parseBoolean(String.valueOf(given.get("prompts.learn")));
             Object backbone = given.getOrDefault(BACKBONE, learns ? NetworkConfig.SCENE : NetworkConfig.DINOV2);
-            Training preset = backbone.equals(NetworkConfig.DINOV2)
-                    ? DINOV2
-                    : backbone.equals(NetworkConfig.SCENE) ? SCENE : TINY;
-            Map<String, Object> settings = preset.settings();
+            Training convolutional = backbone.equals(NetworkConfig.SCENE) ? SCENE : TINY;
+            Map<String, Object> settings = (backbone.equals(NetworkConfig.DINOV2) ? DINOV2 : convolutional).settings();
             settings.putAll(given);
             return settings;
         }
 
         public Map<String, Object> settings() {
             Map<String, Object> settings = new LinkedHashMap<>();
-            if (this == SCENE) {
-                settings.put(BACKBONE, NetworkConfig.SCENE);
-                settings.put("network.head", "");
-
-                settings.put("network.height", 96);
-                settings.put("network.width", 96);
-                settings.put("network.channels", 16);
-                settings.put("network.queries", 1000);
-                settings.put("training.steps", 2400);
-                settings.put("training.batch", 4);
-                settings.put("training.learningRate", 6e-3);
-                settings.put("training.clipNorm", 2.0);
-                settings.put("training.checkpointSteps", 240);
-                settings.put("training.logSteps", 25);
-            } else if (this != DINOV2) {
-                settings.put(BACKBONE, "tiny");
-                settings.put("network.head", "");
-                settings.put("network.height", 96);
-                settings.put("network.width", 160);
-                settings.put("network.channels", 64);
-                settings.put("network.heads", 4);
-                settings.put("network.queries", 12);
-                settings.put("network.layers", 3);
-                settings.put("network.feedForward", 128);
-                settings.put("network.encoderLayers", 2);
-                settings.put("network.motion", true);
-                settings.put("network.look", true);
-                settings.put("network.fineMasks", true);
-                settings.put("training.steps", 1800);
-                settings.put("training.batch", 4);
-                settings.put("training.learningRate", 1e-3);
-                settings.put("training.clipFrames", 2);
-                settings.put("augmentation.scaleMin", 1.0);
-                settings.put("augmentation.scaleMax", 1.2);
-                settings.put("augmentation.copyPaste", 0.0);
-                settings.put("augmentation.colour", 0.1);
+            for (Row row : TABLE) {
+                Object value = switch (this) {
+                    case DINOV2 -> USUAL;
+                    case TINY -> row.tiny();
+                    case R50 -> row.r50();
+                    case SCENE -> row.scene();
+                };
+                settings.put(row.key(), value);
             }
-            if (this == R50) {
-                settings.put(BACKBONE, "resnet50");
-                settings.put("network.height", 384);
-                settings.put("network.width", 640);
-                settings.put("network.channels", 256);
-                settings.put("network.heads", 8);
-                settings.put("network.queries", 100);
-                settings.put("network.layers", 9);
-                settings.put("network.feedForward", 2048);
-                settings.put("network.deformable", true);
-                settings.put("network.encoderLayers", 6);
-                settings.put("network.motion", false);
-                settings.put("network.look", false);
-                settings.put("network.fineMasks", false);
-                settings.put("training.steps", 6000);
-                settings.put("training.batch", 4);
-                settings.put("training.accumulation", 4);
-                settings.put("training.learningRate", 1e-4);
-                settings.put("training.backboneRate", 0.1);
-                settings.put("training.warmupSteps", 10);
-                settings.put("training.schedule", "step");
-                settings.put("training.clipNorm", 0.01);
-                settings.put("training.validationSteps", 1000);
-                settings.put("training.lossPoints", 12544);
-                settings.put("augmentation.scaleMin", 0.75);
-                settings.put("augmentation.scaleMax", 1.5);
-                settings.put("augmentation.copyPaste", 0.3);
-                settings.put("augmentation.colour", 0.3);
-            }
+            settings.values().removeIf(USUAL::equals);
             return settings;
         }
     }

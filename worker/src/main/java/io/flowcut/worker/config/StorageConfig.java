@@ -8,13 +8,14 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Where intermediate results are kept, how S3 is reached, and which videos are read. Credentials are none of it. */
+/** Where intermediate results are kept, how S3 is reached, and which videos are read. It holds no credentials. */
 @Section("storage")
 public record StorageConfig(
         @Setting(
@@ -37,14 +38,13 @@ public record StorageConfig(
         String profile,
 
         @Setting(
-                value = "retries of an S3 call after a transient failure, with pauses of 0.1 to 20" + " seconds",
+                value = "retries of an S3 call after a transient failure, with pauses of 0.1 to 20 seconds",
                 min = 0,
                 max = 100)
         int retries,
 
-        @Setting("local folder for data that can be recomputed: optical flow, features and copies"
-                + " of files from S3; empty ="
-                + " flowcut/scratch in XDG_CACHE_HOME or ~/.cache")
+        @Setting("local folder for data that can be recomputed: optical flow, features and copies of files from S3;"
+                + " empty = flowcut/scratch in XDG_CACHE_HOME or ~/.cache")
         String scratch,
 
         @Setting(
@@ -56,39 +56,32 @@ public record StorageConfig(
         @Setting(
                 "video codecs that this process decodes beside the usual ones, as ffprobe names them, such as binkvideo,smackvideo")
         String extraCodecs) {
+    private static final String ENDPOINTS =
+            "http://HOST:PORT or https://HOST:PORT, without credentials, path and query";
+
     public static final StorageConfig DEFAULT =
             new StorageConfig("", "", "", /* pathStyle= */ false, "", 12, "", 10_000_000_000L, "");
 
     public StorageConfig {
-        checkEndpoint(endpoint);
+        if (!endpoint.isEmpty() && !isPlainUrl(endpoint)) {
+            throw Settings.invalid("storage.endpoint", Redaction.of(endpoint), ENDPOINTS);
+        }
     }
 
-    private static void checkEndpoint(String endpoint) {
-        if (endpoint.isEmpty()) {
-            return;
-        }
-        String allowed = "http://HOST:PORT or https://HOST:PORT, without credentials, path and query";
+    private static boolean isPlainUrl(String endpoint) {
         try {
-            URI uri = URI.create(endpoint);
-            String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
-            boolean plain = uri.getHost() != null
+            URI uri = new URI(endpoint);
+            return String.valueOf(uri.getScheme()).matches("(?i)https?")
+                    && uri.getHost() != null
                     && uri.getRawUserInfo() == null
                     && uri.getRawQuery() == null
-                    && (uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"));
-            if (plain && (scheme.equals("http") || scheme.equals("https"))) {
-                return;
-            }
-        } catch (IllegalArgumentException e) {
-            throw FlowCutException.config("storage.endpoint: no URL; allowed: " + allowed);
+                    && uri.getRawPath().matches("/?");
+        } catch (URISyntaxException e) {
+            throw FlowCutException.config("storage.endpoint: no URL; allowed: " + ENDPOINTS);
         }
-        throw Settings.invalid("storage.endpoint", Redaction.of(endpoint), allowed);
     }
 
-    /**
-     * Where things are kept.
-     *
-     * @param defaultUri the artifact store when none is configured
-     */
+    /** @param defaultUri the artifact store when none is configured */
     public StorageOptions options(String defaultUri) {
         return new StorageOptions(
                 uri.isBlank() ? defaultUri : uri,
@@ -102,12 +95,7 @@ public record StorageConfig(
                 Set.copyOf(List.of(extraCodecs.toLowerCase(Locale.ROOT).split("[,\\s]+"))));
     }
 
-    /**
-     * The storage that all workers of a Temporal service share.
-     *
-     * @throws FlowCutException of type Config when no store is named: other workers would not find one inside the output
-     *     folder of a run
-     */
+    /** The storage that all workers of a Temporal service share. They would not find a store inside the output of a run. */
     public StorageOptions shared() {
         if (uri.isBlank()) {
             throw FlowCutException.config(
@@ -117,12 +105,7 @@ public record StorageConfig(
         return options("");
     }
 
-    /**
-     * Where a run whose outputs go to S3 keeps its log: beside scratch, which may be
-     * deleted.
-     *
-     * @param id tells the run's output from others, a SHA-256
-     */
+    /** Where a run into S3 keeps its log: beside scratch, which may be deleted. The id is the SHA-256 of its output. */
     public Path runFolder(String id) {
         return scratchFolder().toAbsolutePath().resolveSibling("runs").resolve(id.substring(0, 16));
     }
@@ -130,8 +113,8 @@ public record StorageConfig(
     /** The same with the store and scratch in a folder. */
     public StorageConfig in(Path folder) {
         String store = folder.resolve("artifacts").toString();
-        return Settings.with(
-                this, Map.of("uri", store, "scratch", folder.resolve("scratch").toString()));
+        String scratch = folder.resolve("scratch").toString();
+        return Settings.with(this, Map.of("uri", store, "scratch", scratch));
     }
 
     private Path scratchFolder() {

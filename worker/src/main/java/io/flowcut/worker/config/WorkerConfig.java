@@ -7,7 +7,7 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("worker")
 public record WorkerConfig(
         @Setting(
-                value = "activities that a worker runs at the same time for each task queue; 0 = one per" + " CPU core",
+                value = "activities that a worker runs at the same time for each task queue; 0 = one per CPU core",
                 min = 0,
                 max = 256)
         int slots,
@@ -19,9 +19,8 @@ public record WorkerConfig(
         int gracePeriod,
 
         @Setting(
-                value = "MiB of memory for the frames that this process is working on; a larger frame is"
-                        + " processed alone; 0 = two"
-                        + " fifths of the Java heap",
+                value = "MiB of memory for the frames that this process is working on; a larger frame is processed"
+                        + " alone; 0 = two fifths of the Java heap",
                 min = 0,
                 max = 1 << 20)
         int memory,
@@ -40,9 +39,8 @@ public record WorkerConfig(
 
     /** The memory for frames in bytes, with 0 resolved for this process. */
     public long memoryBytes() {
-        long mebibyte = 1 << 20;
         return memory > 0
-                ? memory * mebibyte
-                : Math.max(mebibyte, Runtime.getRuntime().maxMemory() / 5 * 2);
+                ? (long) memory << 20
+                : Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 5 * 2);
     }
 }

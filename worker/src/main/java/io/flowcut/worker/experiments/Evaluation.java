@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  *     elsewhere
  * @param metrics by their keys; those that are not finite are left out
  */
-public record Evaluation(String name, Path groundTruth, Path predicted, Map<String, Double> metrics) {
+public record Evaluation(String name, Path groundTruth, Path predicted, Map<String, ? extends Number> metrics) {
     /** The output folder that the labels lie in, if it has tracked runs. */
     Optional<Location> output() {
         Path given = predicted.toAbsolutePath().normalize();
@@ -74,7 +74,7 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
      * A metric begins at step 0, where MLflow compares runs in bar charts. Another value, as against other ground truth, takes
      * the next step and so becomes the one that MLflow shows.
      */
-    static List<MetricPoint> points(String name, Map<String, Double> metrics, List<TrackingEvent> earlier) {
+    static List<MetricPoint> points(String name, Map<String, ? extends Number> metrics, List<TrackingEvent> earlier) {
         Map<String, MetricPoint> last = new HashMap<>();
         for (TrackingEvent event : earlier) {
             if (event instanceof MetricsLogged logged) {
@@ -83,7 +83,8 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
         }
         long now = System.currentTimeMillis();
         List<MetricPoint> points = new ArrayList<>();
-        new TreeMap<>(metrics).forEach((metric, value) -> {
+        new TreeMap<String, Number>(metrics).forEach((metric, number) -> {
+            double value = number.doubleValue();
             // MLflow allows no ampersand in a key.
             String key = name + "/" + metric.replace("&", "");
             MetricPoint before = last.get(key);

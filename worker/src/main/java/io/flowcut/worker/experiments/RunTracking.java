@@ -1,7 +1,7 @@
 package io.flowcut.worker.experiments;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -41,7 +41,6 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.SelfTrainStage;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -53,15 +52,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tells MLflow of labelling runs, their evaluations, and training datasets. What is finished goes through an outbox in the output folder, on a disk or in S3. It
  * is sent at once when MLFLOW_TRACKING_URI is set; {@code flowcut tracking push} sends it later. A tracking server that is
- * down never fails a run.
+ * down never fails a run: {@code record} returns what went wrong, in one line, and the events stay in the outbox.
  */
 public final class RunTracking {
     /** How often a job at work is shown. */
@@ -69,12 +67,13 @@ public final class RunTracking {
 
     private static final String ESTIMATE = "estimate";
     private static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
+    private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
 
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
     private final Tracking tracking;
     private final double price;
-    private Optional<LiveRun> live = Optional.empty();
+    private @Nullable LiveRun live;
     private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
     private long next = System.nanoTime();
 
@@ -100,24 +99,22 @@ public final class RunTracking {
         }
         next = System.nanoTime() + INTERVAL;
         long start = Instant.parse(job.startedAt()).toEpochMilli();
-        LiveRun run = live.orElseGet(() -> new LiveRun(
-                job.job() + "-" + start,
-                new RunStarted(tracking.experiment(), "label " + job.job(), start, Map.of(), Map.of())));
-        live = Optional.of(run);
-        Map<String, Double> metrics = new LinkedHashMap<>();
-        metrics.put("frames", (double) job.done());
-        metrics(metrics, new GpuUse(gpu.seconds(), gpu.frames(), gpu.framesTwice()), (double) job.done() / job.total());
-        MetricsLogged points = points(metrics, start + Math.round(job.seconds() * 1000), (long) job.seconds());
-        send(run, points);
+        if (live == null) {
+            RunStarted started = new RunStarted(tracking.experiment(), "label " + job.job(), start, Map.of(), Map.of());
+            live = new LiveRun(job.job() + "-" + start, started);
+        }
+        Map<String, Number> metrics = new LinkedHashMap<>(Map.of("frames", job.done()));
+        putGpu(metrics, new GpuUse(gpu.seconds(), gpu.frames(), gpu.framesTwice()), (double) job.done() / job.total());
+        send(live, points(metrics, start + Math.round(job.seconds() * 1000), (long) job.seconds()));
     }
 
     /** Ends the run of a job that was shown and not recorded: it failed, or is no longer followed. */
     public void stop() {
-        live.ifPresent(run -> {
-            send(run, new RunEnded(Status.KILLED, System.currentTimeMillis()));
+        if (live != null) {
+            send(live, new RunEnded(Status.KILLED, System.currentTimeMillis()));
             sending.completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
-        });
-        live = Optional.empty();
+            live = null;
+        }
     }
 
     /** Sends an event of a job at work by an outbox of its own: when the job ends, its whole run goes into one that stays. */
@@ -135,85 +132,58 @@ public final class RunTracking {
         });
     }
 
-    /**
-     * Records a finished labelling run, and sends it where a server is named.
-     *
-     * @param out output folder of the run
-     * @param storage how S3 is reached
-     * @return what went wrong, in one line; the events stay in the outbox then
-     */
+    /** Records a finished labelling run into its output folder. */
     public Optional<String> record(Location out, StorageConfig storage, RunSummary summary) {
         long start = Instant.parse(summary.startedAt()).toEpochMilli();
         long end = start + Math.round(summary.seconds() * 1000);
-        List<String> files = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
-        Run run = new Run("label", summary.name(), start, end, tags(summary), metrics(summary), files);
-        return record(out, storage, run, summary.config(), stored -> {
-            List<TrackingEvent> inputs = new ArrayList<>(List.of(videos(summary)));
-            inputs.addAll(model(stored, summary));
-            return inputs;
-        });
+        RunStarted started = started("label", summary.name(), start, summary.config(), tags(summary));
+        List<String> artifacts = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
+        Run run = new Run(started, end, metrics(summary), artifacts);
+        return record(out, storage, run, files -> inputs(files, summary));
     }
 
-    /**
-     * Records a training dataset that was put together; it is shown among the datasets of the run.
-     *
-     * @param out folder of the dataset
-     * @return what went wrong, in one line; the events stay in the outbox then
-     */
+    /** Records a training dataset that was put together; it is shown among the datasets of the run. */
     public Optional<String> record(
-            Location out, String name, AssemblyResult result, FlowCutConfig config, Instant started) {
-        long end = Instant.now().toEpochMilli();
+            Location out, String name, AssemblyResult result, FlowCutConfig config, Instant start) {
         Map<String, String> tags = Map.of("flowcut.dataset", name, OutputOutbox.DIGEST_TAG, result.digest());
-        Map<String, Double> metrics = new LinkedHashMap<>();
-        metrics(metrics, "train", result.train());
-        metrics(metrics, "val", result.val());
-        List<String> files = List.of("dataset.json", "statistics.json", "README.md");
-        Run run = new Run("assemble", name, started.toEpochMilli(), end, tags, metrics, files);
-        Map<String, Object> settings = new ConfigSchema().sections(config).getOrDefault("assembly", Map.of());
-        return record(
-                out, config.storage(), run, Map.of("assembly", settings), stored -> dataset(stored, out, name, result));
+        var settings = ConfigSchema.sections(ConfigSchema.keys(config.assembly()));
+        RunStarted started = started("assemble", name, start.toEpochMilli(), settings, tags);
+        Map<String, Number> metrics = new LinkedHashMap<>();
+        fields(result.train()).forEach((field, value) -> metrics.put("train/" + field, value));
+        fields(result.val()).forEach((field, value) -> metrics.put("val/" + field, value));
+        List<String> artifacts = List.of("dataset.json", "statistics.json", "README.md");
+        Run run = new Run(started, System.currentTimeMillis(), metrics, artifacts);
+        return record(out, config.storage(), run, files -> dataset(files, out, name, result));
     }
 
-    /**
-     * What both have in common.
-     *
-     * @param kind first word of its name
-     * @param files artifacts, in the output folder
-     */
-    private record Run(
-            String kind,
-            String name,
-            long start,
-            long end,
-            Map<String, String> tags,
-            Map<String, Double> metrics,
-            List<String> files) {}
+    /** @param artifacts files in the output folder */
+    private record Run(RunStarted started, long end, Map<String, Number> metrics, List<String> artifacts) {}
 
-    /** @param inputs describes what the run read or made, and the runs that it follows, given access to its files */
-    private Optional<String> record(
-            Location out,
-            StorageConfig storage,
-            Run run,
-            Map<String, Map<String, Object>> config,
-            Function<FileSystem, List<TrackingEvent>> inputs) {
-        String key = live.map(LiveRun::key)
-                .orElseGet(() -> run.kind() + "-" + run.name().replaceAll("[^A-Za-z0-9._-]", "_") + "-" + run.start());
-        live = Optional.empty();
-        sending.join();
-        Map<String, String> tags = new LinkedHashMap<>(run.tags());
-        tags.put(OutputOutbox.COMMAND_TAG, "flowcut " + run.kind());
+    private RunStarted started(
+            String command, String name, long start, Map<String, Map<String, Object>> config, Map<String, String> own) {
+        Map<String, String> tags = new LinkedHashMap<>(own);
+        tags.put(OutputOutbox.COMMAND_TAG, "flowcut " + command);
         tags.put("mlflow.source.type", "LOCAL");
         Map<String, String> params = new LinkedHashMap<>();
         config.forEach((section, keys) ->
-                keys.forEach((name, value) -> params.put(section + "." + name, String.valueOf(value))));
+                keys.forEach((key, value) -> params.put(section + "." + key, String.valueOf(value))));
+        return new RunStarted(tracking.experiment(), command + " " + name, start, params, tags);
+    }
+
+    /** @param inputs describes what the run read or made, and the runs that it follows, given access to its files */
+    private Optional<String> record(
+            Location out, StorageConfig storage, Run run, Function<FileSystem, List<TrackingEvent>> inputs) {
+        long start = run.started().startMillis();
+        String name = run.started().name().replaceFirst(" ", "-").replaceAll("[^A-Za-z0-9._-]", "_");
+        String key = live == null ? name + "-" + start : live.key();
+        live = null;
+        sending.join();
         return change(out, storage, (files, outbox) -> {
             List<TrackingEvent> described = inputs.apply(files);
-            outbox.append(
-                    key,
-                    new RunStarted(tracking.experiment(), run.kind() + " " + run.name(), run.start(), params, tags));
+            outbox.append(key, run.started());
             described.forEach(event -> outbox.append(key, event));
-            outbox.append(key, points(run.metrics(), run.end(), (run.end() - run.start()) / 1000 + 1));
-            run.files().forEach(file -> outbox.appendFile(key, file));
+            outbox.append(key, points(run.metrics(), run.end(), (run.end() - start) / 1000 + 1));
+            run.artifacts().forEach(file -> outbox.appendFile(key, file));
             outbox.append(key, new RunEnded(Status.FINISHED, run.end()));
         });
     }
@@ -236,22 +206,14 @@ public final class RunTracking {
         }
     }
 
-    /**
-     * Adds an evaluation to the run that made the labels. Labels that are not in an output folder have none.
-     *
-     * @return what went wrong, in one line
-     */
+    /** Adds an evaluation to the run that made the labels. Labels that are not in an output folder have none. */
     public Optional<String> record(Evaluation evaluation) {
         return evaluation
                 .output()
                 .flatMap(out -> change(out, StorageConfig.DEFAULT, (files, outbox) -> evaluation.append(out, outbox)));
     }
 
-    /**
-     * Adds the estimate of a review to the last run that labelled into a folder, if there is one.
-     *
-     * @return what went wrong, in one line
-     */
+    /** Adds the estimate of a review to the last run that labelled into a folder, if there is one. */
     public Optional<String> record(Location out, StorageConfig storage, Estimate estimate) {
         return change(out, storage, (files, outbox) -> {
             outbox.lastRun(LABELLING).map(LinkedRun::key).ifPresent(key -> {
@@ -266,9 +228,8 @@ public final class RunTracking {
     /** Why the model of a training will not reach MLflow, with the remedy; empty also when the server cannot be asked. */
     public Optional<String> artifactTrouble() {
         try {
-            return (tracking.hasServer() ? tracking.artifactTrouble() : Optional.<String>empty())
-                    .map(trouble ->
-                            "tracking: metrics will be logged, but the model will not be registered: " + trouble);
+            Optional<String> trouble = tracking.hasServer() ? tracking.artifactTrouble() : Optional.empty();
+            return trouble.map(why -> "tracking: metrics will be logged, but the model will not be registered: " + why);
         } catch (TrackingException e) {
             // The training does not need the server, and says at its end what could not be sent.
             log.info("the artifact root is not known: {}", e.getMessage());
@@ -287,80 +248,67 @@ public final class RunTracking {
             if (files.stat(out).isEmpty()) {
                 throw FlowCutException.badInput(out, "no such output folder");
             }
-            Pushed pushed = Pushed.NOTHING;
+            List<Location> folders = new ArrayList<>();
             if (files.stat(out.resolve(OutputNames.SELF_TRAINING)).isPresent()) {
-                for (SelfTrainStage stage : SelfTrainStage.values()) {
-                    pushed = pushed.plus(push(files, out.resolve(stage.folder())));
+                List.of(SelfTrainStage.values()).forEach(stage -> folders.add(out.resolve(stage.folder())));
+            }
+            folders.add(out);
+            if (out.path().isEmpty()) {
+                // Earlier releases left the outbox of a folder in S3 on the machine that wrote the run.
+                folders.add(Location.of(storage.runFolder(Sha256.of(out.toString()))));
+            }
+            Pushed pushed = Pushed.NOTHING;
+            for (Location folder : folders) {
+                try (OutputOutbox outbox = new OutputOutbox(files, folder)) {
+                    pushed = pushed.plus(outbox.push(tracking, () -> {}));
                 }
             }
-            pushed = pushed.plus(push(files, out));
-            if (out.path().isPresent()) {
-                return pushed;
-            }
-            // Earlier releases left the outbox of a folder in S3 on the machine that wrote the run.
-            Path left = storage.runFolder(Sha256.of(out.toString()));
-            return pushed.plus(push(files, Location.of(left)));
+            return pushed;
         }
     }
 
-    private Pushed push(FileSystem files, Location out) {
-        try (OutputOutbox outbox = new OutputOutbox(files, out)) {
-            return outbox.push(tracking, () -> {});
-        }
-    }
-
-    /** The videos that were labelled, as a dataset. */
-    private static DatasetLogged videos(RunSummary summary) {
+    /** The labelled videos as a dataset. If a trained model made the labels, also its version in the registry and its run. */
+    private static List<TrackingEvent> inputs(FileSystem files, RunSummary summary) {
         Iterator<RunSummary.Video> videos = summary.videos().iterator();
+        String source = videos.hasNext() ? videos.next().uri().replaceAll("[^/]+/?$", "") : "";
         Counts counts = summary.counts();
-        return new DatasetLogged(
-                summary.name() + " videos",
-                summary.digests().inputs(),
-                videos.hasNext() ? videos.next().uri().replaceAll("[^/]+/?$", "") : "",
-                "[]",
-                "{\"videos\":" + counts.videos() + ",\"frames\":" + counts.frames() + "}",
-                "labelling");
+        String profile = "{\"videos\":" + counts.videos() + ",\"frames\":" + counts.frames() + "}";
+        List<TrackingEvent> events = new ArrayList<>();
+        events.add(new DatasetLogged(
+                summary.name() + " videos", summary.digests().inputs(), source, "[]", profile, "labelling"));
+        // At most one of the two is set.
+        String model = model(summary, "prediction") + model(summary, "detector");
+        if (model.contains("/")) {
+            Location folder = Location.of(model);
+            Optional<ModelVersion> version = RegisteredModels.versionIn(files, folder);
+            version.ifPresent(one -> events.add(new TagsSet(Map.of("flowcut.model", one.uri()))));
+            Optional<LinkedRun> training = version.flatMap(ModelVersion::run);
+            if (version.isEmpty() && folder.name().equals("model")) {
+                training = OutputOutbox.lastRun(files, folder.parent(), TRAINING);
+            }
+            training.ifPresent(run -> events.add(new RunsLinked("model", List.of(run))));
+        }
+        return events;
     }
 
-    /** What is known of the trained model that made the labels: its version in the registry, and its run. */
-    private static List<TrackingEvent> model(FileSystem files, RunSummary summary) {
-        // At most one of the two is set.
-        String name = Stream.of("prediction", "detector")
-                .map(section -> String.valueOf(
-                        summary.config().getOrDefault(section, Map.of()).getOrDefault("model", "")))
-                .collect(Collectors.joining());
-        if (!name.contains("/")) {
-            return List.of();
-        }
-        Location folder = Location.of(name);
-        Optional<ModelVersion> version = RegisteredModels.versionIn(files, folder);
-        List<TrackingEvent> events = new ArrayList<>();
-        version.ifPresent(one -> events.add(new TagsSet(Map.of("flowcut.model", one.uri()))));
-        version.map(ModelVersion::run)
-                .orElseGet(() -> folder.name().equals("model")
-                        ? OutputOutbox.lastRun(
-                                files, folder.parent(), Map.of(OutputOutbox.COMMAND_TAG, "flowcut train"))
-                        : Optional.empty())
-                .ifPresent(run -> events.add(new RunsLinked("model", List.of(run))));
-        return events;
+    private static String model(RunSummary summary, String section) {
+        return String.valueOf(summary.config().getOrDefault(section, Map.of()).getOrDefault("model", ""));
     }
 
     private static Map<String, String> tags(RunSummary summary) {
         Map<String, String> tags = new LinkedHashMap<>();
         // The output folder and what was labelled, by which people tell runs apart.
         Iterator<RunSummary.Video> videos = summary.videos().iterator();
-        String others =
-                summary.counts().videos() > 1 ? " and " + (summary.counts().videos() - 1) + " more" : "";
+        int count = summary.counts().videos();
+        String others = count > 1 ? " and " + (count - 1) + " more" : "";
         String labelled = videos.hasNext() ? ": " + videos.next().videoId() + others : "";
         tags.put("mlflow.runName", "label " + summary.name() + labelled);
         tags.put("flowcut.dataset", summary.name());
         tags.put(OutputOutbox.DIGEST_TAG, summary.digests().dataset());
         tags.put("flowcut.labelledBy", summary.labelledBy());
         for (RunSummary.Model model : summary.models()) {
-            tags.merge(
-                    "flowcut.models." + model.step(),
-                    model.name() + " " + model.engine() + " " + model.precision() + " " + model.sha256(),
-                    (one, other) -> one + ", " + other);
+            String described = String.join(" ", model.name(), model.engine(), model.precision(), model.sha256());
+            tags.merge("flowcut.models." + model.step(), described, (one, other) -> one + ", " + other);
         }
         if (summary.classes() != null) {
             tags.put("flowcut.namedBy", summary.classes().namedBy());
@@ -372,17 +320,17 @@ public final class RunTracking {
     }
 
     /** @param step seconds since the start; MLflow keeps the value of the highest */
-    private static MetricsLogged points(Map<String, Double> metrics, long time, long step) {
-        return new MetricsLogged(metrics.entrySet().stream()
-                .map(metric -> new MetricPoint(metric.getKey(), metric.getValue(), time, step))
-                .toList());
+    private static MetricsLogged points(Map<String, Number> metrics, long time, long step) {
+        List<MetricPoint> points = new ArrayList<>();
+        metrics.forEach((key, value) -> points.add(new MetricPoint(key, value.doubleValue(), time, step)));
+        return new MetricsLogged(points);
     }
 
     /** @param done which part of the job is done */
-    private void metrics(Map<String, Double> metrics, GpuUse gpu, double done) {
+    private void putGpu(Map<String, Number> metrics, GpuUse gpu, double done) {
         metrics.put("gpuSeconds", gpu.seconds());
-        metrics.put("framesComputed", (double) gpu.frames());
-        metrics.put("framesComputedTwice", (double) gpu.lost());
+        metrics.put("framesComputed", gpu.frames());
+        metrics.put("framesComputedTwice", gpu.lost());
         if (price > 0) {
             metrics.put("cost", gpu.cost(price));
             if (done > 0) {
@@ -391,49 +339,39 @@ public final class RunTracking {
         }
     }
 
-    private Map<String, Double> metrics(RunSummary summary) {
-        Counts counts = summary.counts();
-        Map<String, Double> metrics = new LinkedHashMap<>();
-        metrics.put("videos", (double) counts.videos());
-        metrics.put("skippedVideos", (double) counts.skippedVideos());
-        metrics.put("frames", (double) counts.frames());
-        metrics.put("masks", (double) counts.masks());
-        metrics.put("tracks", (double) counts.tracks());
-        metrics.put("segments", (double) counts.segments());
+    private Map<String, Number> metrics(RunSummary summary) {
+        Map<String, Number> metrics = new LinkedHashMap<>(fields(summary.counts()));
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());
-        metrics(metrics, summary.gpu(), 1);
+        putGpu(metrics, summary.gpu(), 1);
         if (summary.estimate() != null) {
             summary.estimate().metrics().forEach((key, value) -> metrics.put(ESTIMATE + "/" + key, value));
         }
         ClassCounts classes = summary.classes();
         if (classes != null) {
-            metrics.put("tracksLeftOut", (double) classes.leftOut());
+            metrics.put("tracksLeftOut", classes.leftOut());
             int number = 0;
             for (Map.Entry<String, Long> one : classes.tracks().entrySet()) {
                 // MLflow takes few characters in a key, and may make a file name of it; the number keeps keys apart.
-                metrics.put("classes/" + ++number + "-" + one.getKey().replaceAll("[^A-Za-z0-9_-]", "_"), (double)
-                        one.getValue());
+                String name = one.getKey().replaceAll("[^A-Za-z0-9_-]", "_");
+                metrics.put("classes/" + ++number + "-" + name, one.getValue());
             }
         }
         for (RunSummary.Step step : summary.steps()) {
             metrics.put("steps/" + step.step() + "/seconds", step.seconds());
-            metrics.put("steps/" + step.step() + "/computed", (double) step.computed());
-            metrics.put("steps/" + step.step() + "/reused", (double) step.reused());
+            metrics.put("steps/" + step.step() + "/computed", step.computed());
+            metrics.put("steps/" + step.step() + "/reused", step.reused());
         }
         return metrics;
     }
 
-    private static void metrics(Map<String, Double> metrics, String side, AssemblyResult.Split split) {
-        metrics.put(side + "/videos", (double) split.videos());
-        metrics.put(side + "/segments", (double) split.segments());
-        metrics.put(side + "/instances", (double) split.instances());
-        metrics.put(side + "/meanScore", split.meanScore());
+    /** The fields of a record of numbers, as metrics. */
+    static Map<String, Double> fields(Record numbers) {
+        return Json.COMPACT.convertValue(numbers, new TypeReference<Map<String, Double>>() {});
     }
 
     /** The dataset, and links to the runs of its labels. */
     private static List<TrackingEvent> dataset(FileSystem files, Location folder, String name, AssemblyResult result) {
-
         Location description = folder.resolve("dataset.json");
         JsonNode described;
         try (InputStream in =
@@ -442,14 +380,13 @@ public final class RunTracking {
         } catch (IOException e) {
             throw new TrackingException(description + ": cannot be read: " + e.getMessage(), e);
         }
-        ObjectNode profile = Json.COMPACT.createObjectNode();
-        profile.put("videos", result.train().videos() + result.val().videos());
-        profile.put("trainSegments", result.train().segments());
-        profile.put("valSegments", result.val().segments());
-        profile.put("instances", result.train().instances() + result.val().instances());
+        record Profile(int videos, long trainSegments, long valSegments, long instances) {}
+        AssemblyResult.Split train = result.train();
+        AssemblyResult.Split val = result.val();
+        String profile = Json.text(new Profile(
+                train.videos() + val.videos(), train.segments(), val.segments(), train.instances() + val.instances()));
         String columns = described.path("schema").toString();
-        DatasetLogged dataset =
-                new DatasetLogged(name, result.digest(), folder.uri(), columns, profile.toString(), "training");
+        DatasetLogged dataset = new DatasetLogged(name, result.digest(), folder.uri(), columns, profile, "training");
         List<LinkedRun> labels = new ArrayList<>();
         for (JsonNode uri : described.path("labels")) {
             if (LabelRun.mayBeIn(uri.asText())) {

@@ -1,8 +1,6 @@
 package io.flowcut.worker.experiments;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.TrackedFiles;
@@ -57,12 +55,11 @@ public final class SelfTrainingRun {
         try (OutputOutbox outbox = new OutputOutbox(files, output)) {
             append(outbox);
             Pushed pushed = outbox.send(tracking, alive);
-            return new Tracked(
-                    Optional.ofNullable(pushed.pages().get(stages.job())),
-                    pushed.warning(trouble -> OutputOutbox.later(trouble, output)));
+            Optional<String> page = Optional.ofNullable(pushed.pages().get(stages.job()));
+            return new Tracked(page, pushed.warning(trouble -> OutputOutbox.later(trouble, output)));
         } catch (TrackingException e) {
-            return new Tracked(
-                    Optional.empty(), Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), output)));
+            String trouble = OutputOutbox.later(String.valueOf(e.getMessage()), output);
+            return new Tracked(Optional.empty(), Optional.of(trouble));
         }
     }
 
@@ -81,9 +78,9 @@ public final class SelfTrainingRun {
         } else {
             nestFinished(outbox, reached.finished().get());
         }
-        Optional<RunEnded> end = Optional.of(reached.state())
-                .filter(state -> state != Stage.RUNNING)
-                .map(state -> new RunEnded(Status.valueOf(state.name()), System.currentTimeMillis()));
+        Optional<RunEnded> end = reached.state() == Stage.RUNNING
+                ? Optional.empty()
+                : Optional.of(new RunEnded(Status.valueOf(reached.state().name()), System.currentTimeMillis()));
         if (reached.finished().equals(Optional.of(SelfTrainStage.ASSEMBLE)) && tracking.hasServer()) {
             // A training shows its curves while it runs, and leaves no outbox if it fails.
             TrainingData data = new DatasetReader(new LabelFiles(files))
@@ -92,8 +89,7 @@ public final class SelfTrainingRun {
             nest(outbox, training, System.currentTimeMillis(), end);
         }
         reached.changes().ifPresent(counts -> {
-            Map<String, Double> metrics =
-                    Json.COMPACT.convertValue(counts, new TypeReference<Map<String, Double>>() {});
+            Map<String, Double> metrics = RunTracking.fields(counts);
             outbox.append(key, new MetricsLogged(Evaluation.points("comparison", metrics, outbox.events(key))));
             outbox.appendFile(key, OutputNames.COMPARISON);
         });
@@ -120,9 +116,8 @@ public final class SelfTrainingRun {
 
     /** @param end without one, the push says that the run goes on */
     private void nest(OutputOutbox outbox, LinkedRun run, long start, Optional<RunEnded> end) {
-        outbox.append(
-                run.key(),
-                new RunStarted(run.experiment(), run.name(), start, Map.of(), Map.of(), Optional.of(stages.job())));
+        Optional<String> parent = Optional.of(stages.job());
+        outbox.append(run.key(), new RunStarted(run.experiment(), run.name(), start, Map.of(), Map.of(), parent));
         end.ifPresent(ended -> outbox.append(run.key(), ended));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.worker.config.ConfigSchema;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.NcutConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -86,7 +87,7 @@ class CommandLineTest extends CommandTest {
 
     @Test
     void allowedValuesAreSaidInWords() {
-        assertThat(new ConfigSchema().keys())
+        assertThat(ConfigSchema.keys(FlowCutConfig.DEFAULT))
                 .allSatisfy(key -> assertThat(key.expected()).doesNotContainPattern("[\\[{*?]"));
         assertThat(run("config", "--set", "models.device=cuda")).isEqualTo(2);
         assertOneLineOnErr("models.device: cuda is not allowed; allowed: auto, cpu, gpu, or gpu:N");

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -107,8 +108,10 @@ class EvaluateCommandTest extends CommandTest {
         assertThat(new ClipScores(DatasetFinder.clips(folder.resolve("gt")), folder.resolve("out/masks")).metrics())
                 .doesNotContainKey("trackAp");
         Files.writeString(folder.resolve("out/run.json"), "{}");
-        Map<String, Double> metrics =
-                new ClipScores(DatasetFinder.clips(folder.resolve("gt")), folder.resolve("out/masks")).metrics();
+        Map<String, Double> metrics = new HashMap<>();
+        new ClipScores(DatasetFinder.clips(folder.resolve("gt")), folder.resolve("out/masks"))
+                .metrics()
+                .forEach((name, value) -> metrics.put(name, value.doubleValue()));
         assertThat(metrics)
                 .containsAllEntriesOf(Map.of(
                         "tracks",

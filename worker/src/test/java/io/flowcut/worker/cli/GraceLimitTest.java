@@ -21,9 +21,9 @@ class GraceLimitTest {
         private Lasting() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            Signals.GraceLimit limit = new Signals.GraceLimit(
-                    Duration.ofMillis(500), new PrintWriter(System.err, true, StandardCharsets.UTF_8));
-            limit.begin();
+            PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+            Signals.GraceLimit limit = new Signals.GraceLimit();
+            limit.begin(Duration.ofMillis(500), new Terminal(err, err, false));
             if (arguments[0].equals("drained")) {
                 limit.drained();
             }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ConfigLoaderTest {
-    private final ConfigSchema schema = new ConfigSchema();
+    private final List<ConfigKey> keys = ConfigSchema.keys(FlowCutConfig.DEFAULT);
 
     @TempDir
     Path folder;
@@ -150,22 +150,22 @@ class ConfigLoaderTest {
     @Test
     void everyKeyIsDocumentedAndCanBeSetToItsDefault() {
         Set<String> variables = new HashSet<>();
-        for (ConfigKey key : schema.keys()) {
-            assertThat(key.description()).as(key.key()).isNotBlank();
+        for (ConfigKey key : keys) {
+            assertThat(key.setting().value()).as(key.key()).isNotBlank();
             assertThat(variables.add(key.environmentName()))
                     .as(key.environmentName())
                     .isTrue();
-            assertThat(loader(Map.of(key.environmentName(), String.valueOf(key.defaultValue())))
-                            .load(Optional.empty(), List.of(key.key() + "=" + key.defaultValue())))
+            assertThat(loader(Map.of(key.environmentName(), String.valueOf(key.value())))
+                            .load(Optional.empty(), List.of(key.key() + "=" + key.value())))
                     .isEqualTo(FlowCutConfig.DEFAULT);
         }
-        assertThat(schema.keys()).extracting(ConfigKey::key).contains("ncut.tau", "storage.uri", "worker.gracePeriod");
+        assertThat(keys).extracting(ConfigKey::key).contains("ncut.tau", "storage.uri", "worker.gracePeriod");
     }
 
     @Test
     void sectionsShowTheEffectiveValues() {
         FlowCutConfig config = loader(Map.of()).load(Optional.empty(), List.of("ncut.tau=0.35"));
-        assertThat(schema.sections(config).get("ncut"))
+        assertThat(new ConfigSchema().sections(config).get("ncut"))
                 .containsEntry("tau", 0.35)
                 .containsEntry("maxMasks", NcutConfig.DEFAULT.maxMasks());
     }
@@ -188,7 +188,7 @@ class ConfigLoaderTest {
         assertThat(config.pipeline().features().model()).isEqualTo("mine");
         preset.settings()
                 .keySet()
-                .forEach(key -> assertThat(new ConfigSchema().find(key)).as(key).isPresent());
+                .forEach(key -> assertThat(keys).extracting(ConfigKey::key).contains(key));
     }
 
     @Test

@@ -102,8 +102,8 @@ class ComposeFileTest {
                 .contains("/data/" + URI.create(config.storage().uri()).getHost() + " ");
         // What starts with FLOWCUT_ is a setting of the program, or the loader would not know what to do with it.
         assertThat(worker.keySet().stream().filter(name -> name.startsWith("FLOWCUT_")))
-                .allMatch(name -> new ConfigSchema()
-                        .keys().stream().anyMatch(key -> key.environmentName().equals(name)));
+                .allMatch(name -> ConfigSchema.keys(FlowCutConfig.DEFAULT).stream()
+                        .anyMatch(key -> key.environmentName().equals(name)));
     }
 
     private void assertListens(URI address) {
