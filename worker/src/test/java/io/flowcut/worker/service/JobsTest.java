@@ -435,6 +435,19 @@ class JobsTest {
     }
 
     @Test
+    void aSubmissionThatLearnsClaimsNoNumberOfVideos() throws Exception {
+        try (Cluster cluster = new Cluster(server, folder)) {
+            String labels = folder.resolve("labels").toString();
+            String out = cluster.out().toString();
+            Cluster.Run run = cluster.run("submit", folder.toString(), "--out", out, "--learn-from", labels, "--json");
+            assertThat(run.exitCode()).as(run.err()).isZero();
+            assertThat(lastLine(run).fieldNames()).toIterable().containsExactly("job", "state", "output");
+            // No worker of another test is to find it.
+            cluster.run("cancel", lastLine(run).get("job").asText());
+        }
+    }
+
+    @Test
     void aServiceThatIsNotThereIsNamedInOneLine() {
         try (Cluster cluster = new Cluster(server, folder)) {
             Cluster.Run run = cluster.run("status", "--temporal", "127.0.0.1:1");
