@@ -24,6 +24,7 @@ final class FileFrames implements FrameSource {
     private final Storage storage;
     private final Location file;
     private final VideoIndex.File index;
+    /** What all frames are scaled to: a stream may change its size on the way. */
     private final FrameSize size;
     /** SHA-256 of the file. */
     private final String content;
@@ -32,15 +33,14 @@ final class FileFrames implements FrameSource {
     private final SharedDecoders.File shared;
     private final FrameConverter converter;
 
-    FileFrames(Storage storage, VideoInfo info, VideoIndex.File index, int longest, SharedDecoders decoders) {
+    FileFrames(Storage storage, VideoInfo info, VideoIndex.File index, FrameSize size, SharedDecoders decoders) {
         // What a decoder makes of damage depends on the frames before, and labels must not depend on who read those.
         boolean damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
         this.decoders = damaged ? SharedDecoders.unshared() : decoders;
         this.storage = storage;
         this.index = index;
         file = Location.of(info.source().uri());
-        // A stream may change its size on the way.
-        size = new FrameSize(info.width(), info.height()).within(longest);
+        this.size = size;
         content = index.content() == null ? info.digest() : index.content();
         var opened = file.path().map(path -> asProbed(storage, file, index.size(), index.modifiedMillis(), content));
         shared = new SharedDecoders.File(info.digest(), opened, (long) info.width() * info.height());

@@ -9,38 +9,23 @@ import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Frames of a folder, each checked against the digest that the probe noted. */
-public final class FolderFrames implements FrameSource {
+public record FolderFrames(
+        Storage storage, Location folder, VideoIndex.Folder index, FrameSize size, int longest, ImageDecoder decoder)
+        implements FrameSource {
     /** Hardly any image is larger, and an endless file must not fill the memory. */
     private static final int MAX_BYTES = 256 << 20;
 
-    private final Storage storage;
-    private final Location folder;
-    private final FrameSize size;
-    private final List<VideoIndex.Frame> files;
-    private final ImageReading reading;
-    private final int longest;
-    private final ImageDecoder decoder = new ImageDecoder();
-
-    FolderFrames(Storage storage, Location folder, VideoInfo info, VideoIndex.Folder index, int longest) {
-        this.storage = storage;
-        this.folder = folder;
-        size = new FrameSize(info.width(), info.height()).within(longest);
-        this.files = index.files();
-        this.reading = index.reading() == null ? ImageReading.AS_STORED : index.reading();
-        this.longest = longest;
-    }
-
     @Override
-    public RgbImage read(int index) {
-        VideoIndex.Frame frame = files.get(index);
+    public RgbImage read(int number) {
+        VideoIndex.Frame frame = index.files().get(number);
         Location file = folder.resolve(frame.name());
+        ImageReading reading = Objects.requireNonNullElse(index.reading(), ImageReading.AS_STORED);
         RgbImage image = decoder.decode(file.toString(), content(file, frame.sha256()), reading, longest);
         if (!image.size().equals(size)) {
             throw FlowCutException.badInput(file, image.size() + " pixels, but the video has " + size);
@@ -82,7 +67,7 @@ public final class FolderFrames implements FrameSource {
     }
 
     @Override
-    public String name(int index) {
-        return Location.stem(files.get(index).name());
+    public String name(int number) {
+        return Location.stem(index.files().get(number).name());
     }
 }

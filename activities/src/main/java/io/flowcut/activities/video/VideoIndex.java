@@ -9,6 +9,8 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.ImageReading;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
@@ -259,9 +261,10 @@ public sealed interface VideoIndex {
         if (index instanceof Stack stack) {
             return StackFrames.open(storage, place, stack, longest);
         }
+        FrameSize size = new FrameSize(info.width(), info.height()).within(longest);
         return index instanceof Folder folder
-                ? new FolderFrames(storage, place, info, folder, longest)
-                : new FileFrames(storage, info, (File) index, longest, decoders);
+                ? new FolderFrames(storage, place, folder, size, longest, new ImageDecoder())
+                : new FileFrames(storage, info, (File) index, size, decoders);
     }
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */

@@ -21,11 +21,6 @@ public final class WorkingFrames {
     }
 
     /** Opens a video as {@link VideoIndex#open} does, with frames of the size that {@link #of} says. */
-    public static FrameSource open(VideoInfo video, Storage storage) {
-        return open(video, storage, SharedDecoders.unshared());
-    }
-
-    /** The same, with decoders that other readers use as well. */
     public static FrameSource open(VideoInfo video, Storage storage, SharedDecoders decoders) {
         if (isLarge(video)) {
             return new ReducedFrames(video, storage, REDUCED);
@@ -40,7 +35,7 @@ public final class WorkingFrames {
 
     /** Opens a whole video for a reader that reduces frames to a longer side anyway. They may have that size, which saves time. */
     public static FrameSource toReduce(VideoInfo video, Storage storage, int longest) {
-        return isLarge(video) ? open(video, storage) : VideoIndex.open(video, storage, longest);
+        return isLarge(video) ? new ReducedFrames(video, storage, REDUCED) : VideoIndex.open(video, storage, longest);
     }
 
     /** The size at which frames of a size are worked on. */

@@ -25,7 +25,7 @@ class WorkingFramesTest {
         try (Storage storage = storage()) {
             VideoInfo info = probe(storage, 4096);
             assertThat(WorkingFrames.of(info)).isSameAs(info);
-            try (FrameSource frames = WorkingFrames.open(info, storage)) {
+            try (FrameSource frames = WorkingFrames.open(info, storage, new SharedDecoders(0, 0))) {
                 assertThat(frames.read(1).pixels())
                         .isEqualTo(Pictures.moving(4096, 64, 1, 3, 1).pixels());
             }
@@ -39,8 +39,8 @@ class WorkingFramesTest {
             VideoInfo worked = WorkingFrames.of(info);
             assertThat(worked.width()).isEqualTo(2048);
             assertThat(worked.height()).isEqualTo(26);
-            try (FrameSource frames = WorkingFrames.open(info, storage);
-                    FrameSource again = WorkingFrames.open(info, storage)) {
+            try (FrameSource frames = WorkingFrames.open(info, storage, new SharedDecoders(0, 0));
+                    FrameSource again = WorkingFrames.open(info, storage, new SharedDecoders(0, 0))) {
                 RgbImage second = frames.read(1);
                 assertThat(second.width()).isEqualTo(worked.width());
                 assertThat(second.height()).isEqualTo(worked.height());

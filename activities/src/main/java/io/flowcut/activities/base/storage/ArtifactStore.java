@@ -177,12 +177,9 @@ public class ArtifactStore implements RecordStore {
     private FlowCutException corrupt(ArtifactRef ref) {
         Location place = object(ref.sha256());
         listener.count(Quantity.CORRUPTED, 1);
-        try (InputStream in = files.open(place).orElseGet(InputStream::nullInputStream)) {
-            if (new Sha256().stream(in).hex().equals(ref.sha256())) {
-                return FlowCutException.storage(place, "damaged on its way", null);
-            }
-        } catch (IOException e) {
-            return DiskFiles.failure(place, e);
+        InputStream again = files.open(place).orElseGet(InputStream::nullInputStream);
+        if (DiskFiles.consume(place, again, new Sha256()::stream).hex().equals(ref.sha256())) {
+            return FlowCutException.storage(place, "damaged on its way", null);
         }
         delete(ref);
         return FlowCutException.lost(

@@ -100,10 +100,10 @@ public final class VideoDecoder implements AutoCloseable {
         flushing = !container.read(packet);
         if (flushing) {
             avcodec.avcodec_send_packet(codec, null);
-        } else {
-            damaged += avcodec.avcodec_send_packet(codec, packet) < 0 ? 1 : 0;
-            avcodec.av_packet_unref(packet);
+        } else if (avcodec.avcodec_send_packet(codec, packet) < 0) {
+            damaged++;
         }
+        avcodec.av_packet_unref(packet);
     }
 
     /** Goes to a key frame at or before a time stamp, in units of the time base; false when that fails. */

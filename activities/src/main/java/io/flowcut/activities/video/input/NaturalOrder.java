@@ -1,5 +1,6 @@
 package io.flowcut.activities.video.input;
 
+import com.google.common.base.CharMatcher;
 import io.flowcut.activities.base.storage.SpelledPath;
 import java.util.Comparator;
 import org.apache.commons.lang3.StringUtils;
@@ -10,6 +11,8 @@ import org.apache.commons.lang3.StringUtils;
  * name in Unicode does not count.
  */
 public final class NaturalOrder implements Comparator<String> {
+    private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
+
     @Override
     public int compare(String one, String other) {
         String a = SpelledPath.composed(one);
@@ -18,7 +21,7 @@ public final class NaturalOrder implements Comparator<String> {
         int j = 0;
         while (i < a.length() && j < b.length()) {
             int order;
-            if (isDigit(a.charAt(i)) && isDigit(b.charAt(j))) {
+            if (DIGIT.matches(a.charAt(i)) && DIGIT.matches(b.charAt(j))) {
                 int endA = endOfDigits(a, i);
                 int endB = endOfDigits(b, j);
                 order = compareNumbers(a.substring(i, endA), b.substring(j, endB));
@@ -43,14 +46,7 @@ public final class NaturalOrder implements Comparator<String> {
     }
 
     private static int endOfDigits(String text, int start) {
-        int end = start;
-        while (end < text.length() && isDigit(text.charAt(end))) {
-            end++;
-        }
-        return end;
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
+        int end = DIGIT.negate().indexIn(text, start);
+        return end < 0 ? text.length() : end;
     }
 }

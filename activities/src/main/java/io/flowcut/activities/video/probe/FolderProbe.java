@@ -18,11 +18,11 @@ import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.lang3.StringUtils;
-import org.jspecify.annotations.Nullable;
 
 /** Reads every frame of a folder once. Damaged frames are left out and named in a warning. */
 final class FolderProbe {
@@ -40,8 +40,10 @@ final class FolderProbe {
     private final List<VideoIndex.Frame> frames = new ArrayList<>();
     private final List<FlowCutException> damaged = new ArrayList<>();
     private final List<String> damagedNames = new ArrayList<>();
-    private final SameSize stored = new SameSize();
-    private final SameSize shown = new SameSize();
+    /** The sizes of the frames as they are stored and as they are shown, each with the first file that has it. */
+    private final Map<FrameSize, String> stored = new LinkedHashMap<>();
+
+    private final Map<FrameSize, String> shown = new LinkedHashMap<>();
     private boolean turned;
     private boolean unusual;
 
@@ -55,21 +57,6 @@ final class FolderProbe {
         this.storage = storage;
     }
 
-    /** Whether all frames have the size of the first one. */
-    private static final class SameSize {
-        private @Nullable FrameSize first;
-        private @Nullable FlowCutException other;
-
-        void add(String file, FrameSize size) {
-            if (first == null) {
-                first = size;
-            } else if (other == null && !size.equals(first)) {
-                other = FlowCutException.badInput(file, size + " pixels, but the frames before have " + first);
-            }
-        }
-    }
-
-    /** Probes; {@code progress} is told of the number of frames done. */
     VideoProber.Result probe(List<FileSystem.Entry> files, StepProgress progress) {
         StepProgress read = progress.counting("frames read", files.size());
         for (FileSystem.Entry entry : files) {
@@ -82,17 +69,18 @@ final class FolderProbe {
         List<String> warnings = new ArrayList<>();
         boolean upright = turned || unusual;
         // People turn a camera while it takes a series; a video has one size.
-        if (shown.other != null) {
-            if (stored.other != null || unusual) {
-                throw shown.other;
+        if (shown.size() > 1) {
+            if (stored.size() > 1 || unusual) {
+                List<FrameSize> sizes = List.copyOf(shown.keySet());
+                String cause = sizes.get(1) + " pixels, but the frames before have " + sizes.get(0);
+                throw FlowCutException.badInput(List.copyOf(shown.values()).get(1), cause);
             }
             upright = false;
             warnings.add(
                     "the frames were taken with the camera turned in different ways; they are labelled as they are stored");
         }
-        FrameSize size = Objects.requireNonNull((upright ? shown : stored).first);
-        ImageReading reading = levels.reading(upright);
-        VideoIndex.Folder index = VideoIndex.Folder.of(frames, reading);
+        FrameSize size = (upright ? shown : stored).keySet().iterator().next();
+        VideoIndex.Folder index = VideoIndex.Folder.of(frames, levels.reading(upright));
         if (!damaged.isEmpty()) {
             String cause = StringUtils.substringAfterLast(damaged.get(0).getMessage(), ": ");
             warnings.add("left out, since damaged: " + FolderListing.some(damagedNames, NAMED) + " (" + cause + ")");
@@ -107,9 +95,8 @@ final class FolderProbe {
         try {
             content = FolderFrames.read(storage, place);
             seen = decoder.look(file, content, levels);
-            if (levels.isNarrow()
-                    || !seen.orientation().equals(Orientation.AS_STORED)
-                    || (stored.first != null && !stored.first.equals(seen.stored()))) {
+            boolean otherSize = !stored.isEmpty() && !stored.containsKey(seen.stored());
+            if (levels.isNarrow() || !seen.orientation().equals(Orientation.AS_STORED) || otherSize) {
                 survey = Optional.empty();
             }
             if (decodes && !levels.isNarrow()) {
@@ -126,8 +113,8 @@ final class FolderProbe {
         if (frames.isEmpty()) {
             upright.check(file);
         }
-        stored.add(file, seen.stored());
-        shown.add(file, upright);
+        stored.putIfAbsent(seen.stored(), file);
+        shown.putIfAbsent(upright, file);
         turned |= !seen.orientation().equals(Orientation.AS_STORED);
         unusual |= !seen.usual();
         frames.add(new VideoIndex.Frame(place.name(), Sha256.of(content)));

@@ -26,7 +26,6 @@ final class Survey {
     private final Pace pace = new Pace();
     private final Overlays overlays = new Overlays();
     private @Nullable Bars bars;
-    private FrameSize small = new FrameSize(1, 1);
     private int frames;
 
     /** Takes the next frame, which is stored in this orientation. */
@@ -35,7 +34,6 @@ final class Survey {
         pauses.add(image);
         Grey grey = image.grey(orientation);
         if (bars == null) {
-            small = new FrameSize(grey.width(), grey.height());
             bars = new Bars(grey.width(), grey.height());
         }
         bars.add(grey);
@@ -47,11 +45,8 @@ final class Survey {
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */
     Optional<Box> withoutBars(Box region) {
-        double across = (double) region.width() / small.width();
-        double down = (double) region.height() / small.height();
         return Objects.requireNonNull(bars)
-                .finish()
-                .map(image -> image.scaled(across, down).moved(region.left(), region.top()))
+                .finish(region)
                 .filter(image -> Math.min(image.width(), image.height()) >= FrameSize.SMALLEST);
     }
 

@@ -75,8 +75,8 @@ public final class Bars {
         }
     }
 
-    /** The image between the bars; empty where there are none. */
-    public Optional<Box> finish() {
+    /** The image between the bars, in the area that the frames were reduced from; empty where there are none. */
+    public Optional<Box> finish(Box area) {
         Box all = new Box(0, 0, width, height);
         // With bars on all sides, the edge of one pair may be long enough only when the other pair is gone.
         Box image = crop(crop(crop(all, /* rows= */ true), /* rows= */ false), /* rows= */ true);
@@ -85,7 +85,8 @@ public final class Bars {
             int left = top > 0 ? 0 : blurred(columnDetail);
             image = Box.between(left, top, width - left, height - top);
         }
-        return Optional.of(image).filter(found -> !found.equals(all));
+        Box scaled = image.scaled((double) area.width() / width, (double) area.height() / height);
+        return image.equals(all) ? Optional.empty() : Optional.of(scaled.moved(area.left(), area.top()));
     }
 
     /** An area without the bars above and below it, or to its left and right. */

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
@@ -71,8 +72,8 @@ class CodecsTest {
 
             VideoInfo video = new VideoProber(extended).probe(source);
 
-            try (FrameSource allowed = WorkingFrames.open(video, extended);
-                    FrameSource refused = WorkingFrames.open(video, usual)) {
+            try (FrameSource allowed = WorkingFrames.open(video, extended, new SharedDecoders(0, 0));
+                    FrameSource refused = WorkingFrames.open(video, usual, new SharedDecoders(0, 0))) {
                 assertThat(allowed.read(2).width()).isEqualTo(64);
                 badInput(() -> refused.read(0), "storage.extraCodecs=asv1");
             }

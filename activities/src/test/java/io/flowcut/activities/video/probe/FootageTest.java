@@ -16,6 +16,7 @@ import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
@@ -104,7 +105,7 @@ class FootageTest {
     }
 
     private RgbImage frame(VideoInfo video, int index) {
-        try (FrameSource frames = WorkingFrames.open(video, storage)) {
+        try (FrameSource frames = WorkingFrames.open(video, storage, new SharedDecoders(0, 0))) {
             return frames.read(index);
         }
     }
