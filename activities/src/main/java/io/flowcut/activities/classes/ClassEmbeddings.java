@@ -112,7 +112,6 @@ public final class ClassEmbeddings {
         }
     }
 
-    /** Where they lie. */
     List<ArtifactRef> stored() {
         return groups.stream()
                 .map(group -> StoredJson.require(store, group.key()))

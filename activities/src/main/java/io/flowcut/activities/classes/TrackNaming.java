@@ -126,14 +126,15 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
         }
         VideoResult replaced = VideoTracks.replace(
                 store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty());
-        List<ArtifactRef> parts = List.of(replaced.tracks(), replaced.segments(), JsonLines.store(store, kept));
+        ArtifactRef stored = JsonLines.store(store, kept);
+        List<ArtifactRef> parts = List.of(replaced.tracks(), replaced.segments(), stored);
         for (int i = 0; i < parts.size(); i++) {
             store.link(key.hex() + PARTS.get(i), parts.get(i));
         }
         int masks = replaced.maskCount();
         int leftOut = found.size() - tracks.size();
         Named named = new Named(
-                parts.get(0), parts.get(1), masks, tracks.size(), replaced.segmentCount(), parts.get(2), leftOut);
+                replaced.tracks(), replaced.segments(), masks, tracks.size(), replaced.segmentCount(), stored, leftOut);
         return StoredJson.keep(store, key.hex(), named);
     }
 

@@ -244,7 +244,6 @@ public final class CheckedTracks {
         return shared(video).numbersOf(file -> owner(file, video).isPresent());
     }
 
-    /** Whether a video has corrections. */
     public boolean has(VideoInfo video) {
         return !files(video).isEmpty();
     }

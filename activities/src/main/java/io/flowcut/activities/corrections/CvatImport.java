@@ -32,7 +32,6 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
     /** From this mean IoU on, the tracks of a task are labels of the same video as the present ones. */
     public static final double SAME_VIDEO = 0.5;
 
-    /** How a file is taken. */
     public enum Option {
         /** The labels of tracks are kept. */
         CLASSES,
@@ -49,7 +48,6 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
         this(path, CvatFile.read(path), Set.of());
     }
 
-    /** The same file with one more option, if that is wanted. */
     public CvatImport with(Option option, boolean wanted) {
         return wanted ? new CvatImport(path, file, EnumSet.of(option, options.toArray(Option[]::new))) : this;
     }

@@ -55,7 +55,6 @@ public record FrameObject(
         return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding);
     }
 
-    /** The same at other pixels. */
     public FrameObject with(Rle other) {
         return new FrameObject(other, boxOnly, score, colours, identity, category, embedding);
     }

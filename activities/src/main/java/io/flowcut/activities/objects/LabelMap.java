@@ -94,7 +94,6 @@ public record LabelMap(int width, int height, byte[] labels, byte @Nullable [] h
         return objects;
     }
 
-    /** The pixels of one label. */
     public Rle mask(int label) {
         byte[] pixels = new byte[labels.length];
         for (int i = 0; i < pixels.length; i++) {

@@ -81,6 +81,7 @@ public final class MaskSpill implements AutoCloseable {
         private final IntStream.Builder firstFrames = IntStream.builder();
         private int written;
         private int last = -1;
+        private double scores;
 
         private Builder() {}
 
@@ -90,10 +91,20 @@ public final class MaskSpill implements AutoCloseable {
                 throw new IllegalArgumentException("the masks of a track are not in the order of frames");
             }
             last = mask.frame();
+            scores += mask.score();
             rest.add(mask);
             if (held.addAndGet(bytes(mask)) > limit) {
                 write(rest.size() / PAGE * PAGE);
             }
+        }
+
+        public int size() {
+            return written + rest.size();
+        }
+
+        /** The sum of the scores of its masks. */
+        public double scores() {
+            return scores;
         }
 
         private void write(int count) {

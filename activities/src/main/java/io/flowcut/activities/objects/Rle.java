@@ -400,12 +400,10 @@ public final class Rle {
         return new Box(left, top, right - left + 1, bottom - top + 1);
     }
 
-    /** All pixels of a frame. */
     public static Rle full(int width, int height) {
         return ofCounts(width, height, new int[] {0, width * height});
     }
 
-    /** No pixel of a frame. */
     public static Rle empty(int width, int height) {
         return ofCounts(width, height, new int[] {width * height});
     }
@@ -415,7 +413,6 @@ public final class Rle {
         return full(box.width(), box.height()).placed(box.left(), box.top(), width, height);
     }
 
-    /** The pixels that it lacks. */
     public Rle inverted() {
         return full(width, height).without(this);
     }
@@ -425,12 +422,10 @@ public final class Rle {
         return 2 * intersection(this, other) >= area;
     }
 
-    /** The pixels that another mask does not have. */
     public Rle without(Rle other) {
         return without(List.of(other));
     }
 
-    /** The pixels that none of some other masks has. */
     public Rle without(List<Rle> others) {
         int[] runs = counts();
         for (Rle other : others) {
@@ -491,12 +486,10 @@ public final class Rle {
         return masks.stream().reduce(Rle::or).orElseThrow(() -> new IllegalArgumentException("nothing to merge"));
     }
 
-    /** The pixels of either mask. */
     public Rle or(Rle other) {
         return merged(other, (own, theirs) -> own | theirs);
     }
 
-    /** The pixels of both masks. */
     public Rle and(Rle other) {
         return merged(other, (own, theirs) -> own & theirs);
     }

@@ -45,7 +45,6 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
             category = ClassNames.NONE.equals(category) ? null : category;
         }
 
-        /** An object without a class. */
         public SegmentObject(double score, List<Rle> masks) {
             this(score, masks, null);
         }

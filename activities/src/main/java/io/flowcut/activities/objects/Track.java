@@ -39,12 +39,10 @@ public record Track(
         }
     }
 
-    /** A track without a parent. */
     public Track(int id, double score, List<TrackMask> masks, @Nullable TrackClass named) {
         this(id, score, masks, named, 0);
     }
 
-    /** A track without a class. */
     public Track(int id, double score, List<TrackMask> masks) {
         this(id, score, masks, null);
     }

@@ -11,7 +11,6 @@ import java.util.Optional;
  */
 public record TrackMask(int frame, Rle mask, double score) {
 
-    /** The same at other pixels. */
     public TrackMask with(Rle other) {
         return new TrackMask(frame, other, score);
     }

@@ -23,14 +23,8 @@ record GridMask(int width, int height, float[] values, double area) implements F
 
     /** A mask of a frame on a grid that is at most as fine: a cell is what the pixel in its centre is. */
     static GridMask of(Rle mask, int width, int height) {
-        byte[] pixels = mask.decode().pixels();
         float[] values = new float[width * height];
-        for (int y = 0, i = 0; y < height; y++) {
-            int row = (2 * y + 1) * mask.height() / (2 * height) * mask.width();
-            for (int x = 0; x < width; x++, i++) {
-                values[i] = pixels[row + (2 * x + 1) * mask.width() / (2 * width)];
-            }
-        }
+        mask.resized(width, height).forEachPixel(cell -> values[cell] = 1);
         return of(width, height, values);
     }
 

@@ -80,8 +80,9 @@ public final class IdentityAnchors {
         }
         anchors.forEach(this::joinAnonymous);
         IntStream.range(0, found.size()).forEach(index -> owners.add(owners(index)));
-        Set<Integer> taken = new HashSet<>(given.stream().map(Track::id).toList());
-        found.stream().map(Track::id).filter(id -> !taken.contains(id)).forEach(id -> numbers.put(id, id));
+        // A track of the model keeps its number, unless a given one has that.
+        found.forEach(track -> numbers.put(track.id(), track.id()));
+        given.forEach(track -> numbers.remove(track.id()));
 
         TrackSheet sheet = new TrackSheet(spill);
         Set<Integer> continued = new HashSet<>();

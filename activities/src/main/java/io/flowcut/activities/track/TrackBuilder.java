@@ -74,10 +74,7 @@ public final class TrackBuilder {
     /** An object of the present frame, and whether it was found in one mask with others. */
     private record Found(FrameObject object, Footprint cells, boolean shared) {}
 
-    /**
-     * @param config masks of a score that is too low for it are left out by the caller
-     * @param spill takes the masks of the tracks
-     */
+    /** @param config masks of a score that is too low for it are left out by the caller */
     public TrackBuilder(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
         this.spill = spill;
         this.config = config;

@@ -45,27 +45,17 @@ final class Tracklet {
 
     private boolean whole;
 
-    /** What was seen before the sightings. */
-    private Settled settled;
+    /** The masks of earlier sightings, which nothing can change any more. They may leave memory. */
+    private MaskSpill.Builder settled;
+
+    /** The sum of the stabilities of these. */
+    private double settledStability;
 
     /** The tracklet that it became a part of. */
     private @Nullable Tracklet joinedTo;
 
-    /** Sightings that nothing can change any more. Their masks may leave memory, and of the rest only sums are needed. */
-    private static final class Settled {
-        private final MaskSpill.Builder masks;
-        private int count;
-        private double scores;
-        private double stabilities;
-
-        Settled(MaskSpill spill) {
-            masks = spill.builder();
-        }
-    }
-
-    /** @param spill takes its masks */
     Tracklet(MaskSpill spill) {
-        settled = new Settled(spill);
+        settled = spill.builder();
     }
 
     /**
@@ -164,6 +154,7 @@ final class Tracklet {
     void join(Tracklet other) {
         other.joinedTo = this;
         settled = hasSettled() ? settled : other.settled;
+        settledStability += other.settledStability;
         identified.addAll(other.identified);
         whole |= other.whole;
         other.votes.forEach((name, vote) -> votes.merge(name, vote, Double::sum));
@@ -180,16 +171,14 @@ final class Tracklet {
         Collection<Sighting> old = sightings.headMap(before).values();
         for (Sighting sighting : old) {
             FrameObject object = sighting.object();
-            settled.masks.add(new TrackMask(sighting.frame(), object.mask(), object.score()));
-            settled.count++;
-            settled.scores += object.score();
-            settled.stabilities += sighting.stability();
+            settled.add(new TrackMask(sighting.frame(), object.mask(), object.score()));
+            settledStability += sighting.stability();
         }
         old.clear();
     }
 
     boolean hasSettled() {
-        return settled.count > 0;
+        return settled.size() > 0;
     }
 
     /** Those that have not settled, by frame. {@link #first} and {@link #last} speak of these. */
@@ -198,7 +187,7 @@ final class Tracklet {
     }
 
     int seen() {
-        return sightings.size() + settled.count;
+        return sightings.size() + settled.size();
     }
 
     int first() {
@@ -215,8 +204,8 @@ final class Tracklet {
      * does not count.
      */
     double score(int power) {
-        double score = settled.scores / seen();
-        double stability = settled.stabilities / seen();
+        double score = settled.scores() / seen();
+        double stability = settledStability / seen();
         for (Sighting sighting : sightings.values()) {
             score += sighting.object().score() / seen();
             stability += sighting.stability() / seen();
@@ -227,7 +216,7 @@ final class Tracklet {
     /** All its masks by frame; it is used up. */
     List<TrackMask> masks() {
         settle(Integer.MAX_VALUE);
-        return settled.masks.build();
+        return settled.build();
     }
 
     /**

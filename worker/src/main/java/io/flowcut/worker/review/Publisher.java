@@ -59,9 +59,9 @@ final class Publisher extends BackgroundTask {
     private volatile Duration pause = SHORTEST_PAUSE;
 
     /** @param idle since when nothing was edited */
-    Publisher(CorrectedOutput output, OpenLabels labels, IdleTimer idle) {
+    Publisher(OpenLabels labels, IdleTimer idle) {
         super("publisher", "the edits are saved, but the labels cannot be written");
-        this.output = output;
+        output = labels.output;
         this.labels = labels;
         this.idle = idle;
         seen = labels.start();

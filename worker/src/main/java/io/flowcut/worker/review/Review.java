@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -94,13 +93,12 @@ final class Review implements AutoCloseable {
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
     Review(FlowCutConfig config, String out, Storage storage, Learner.Setup learning) {
-        CorrectedOutput output = new CorrectedOutput(config, out, storage);
-        labels = new OpenLabels(output, storage);
+        labels = new OpenLabels(new CorrectedOutput(config, out, storage), storage);
         minSimilarity = config.pipeline().classes().minSimilarity();
         ModelsConfig models = config.models();
         runtime = new ModelRuntime(models.open(), models.device(), models.threads());
         frames = new Frames(storage);
-        publisher = new Publisher(output, labels, edits);
+        publisher = new Publisher(labels, edits);
         similarity = new Similarity(labels, publisher, frames, new ShippedEncoder(runtime), requests);
         SamSessions sessions = new SamSessions(runtime, config.pipeline().outline(), storage.artifacts(), frames);
         clicks = new ClickTool(sessions);
@@ -232,14 +230,13 @@ final class Review implements AutoCloseable {
     }
 
     Sampled draw(Nothing request) {
-        return new Sampled(Optional.of(sampler.draw(new Random())));
+        return new Sampled(Optional.of(sampler.draw()));
     }
 
     Sampled judge(Sampler.Verdict verdict) {
         return new Sampled(Optional.of(urgently(() -> sampler.judge(verdict))));
     }
 
-    /** How many marked objects are not saved yet. */
     long unfinished() {
         return propagations.unfinished();
     }

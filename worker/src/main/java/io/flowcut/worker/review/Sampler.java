@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 /** Draws the {@link Sample} of an output, and takes the verdicts on it. Thread-safe. */
@@ -85,14 +85,14 @@ record Sampler(OpenLabels labels, Publisher publisher) {
     }
 
     /** Replaces the sample and its verdicts. */
-    Shown draw(Random random) {
+    Shown draw() {
         return publisher.locked(() -> {
             OpenLabels.Changes all = labels.after(0);
             if (all.unread() > 0) {
                 throw new Conflict("The tracks are still being read. Try again in a moment.");
             }
-            List<Item> tracks = draw(all.videos().stream().map(Sampler::tracks).toList(), TRACKS, random);
-            List<Item> frames = draw(all.videos().stream().map(Sampler::frames).toList(), FRAMES, random);
+            List<Item> tracks = draw(all.videos().stream().map(Sampler::tracks).toList(), TRACKS);
+            List<Item> frames = draw(all.videos().stream().map(Sampler::frames).toList(), FRAMES);
             String today = LocalDate.now(ZoneOffset.UTC).toString();
             return store(new Sample(labels.labelling(), digest(), today, tracks, frames));
         });
@@ -108,12 +108,12 @@ record Sampler(OpenLabels labels, Publisher publisher) {
     }
 
     /** Items of all videos in a random order, each with the same chance. */
-    private static List<Item> draw(List<List<Item>> videos, int most, Random random) {
+    private static List<Item> draw(List<List<Item>> videos, int most) {
         long all = videos.stream().mapToLong(List::size).sum();
         Set<Long> drawn = new HashSet<>();
         List<Item> items = new ArrayList<>();
         while (items.size() < Math.min(most, all)) {
-            long position = random.nextLong(all);
+            long position = ThreadLocalRandom.current().nextLong(all);
             if (drawn.add(position)) {
                 int video = 0;
                 for (; position >= videos.get(video).size(); video++) {
