@@ -1,7 +1,5 @@
 package io.flowcut.activities.segment;
 
-import io.flowcut.activities.base.step.FrameStep;
-import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BoxedMask;
@@ -10,8 +8,6 @@ import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.BoxSegmenter;
-import io.flowcut.activities.video.FrameSource;
-import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
@@ -19,16 +15,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The objects of each key frame, with a mask at the size of the video and an embedding. Masks may overlap: tracking decides.
  *
- * @param source closed with this, as are the detections and SAM
- * @param sam empty where the detections have masks
+ * @param sam empty where the detections have masks; closed with this
  */
-public record DetectionMasksStep(
-        VideoInfo video, int tiles, FrameSource source, Records detections, Optional<BoxSegmenter> sam)
-        implements FrameStep<DetectionMasksStep.Input> {
+public record DetectionMasksStep(VideoInfo video, int tiles, Optional<BoxSegmenter> sam) implements MaskStep.Masks {
     /** To be raised whenever the same detections and frames give other masks or embeddings. */
     private static final int VERSION = 1;
 
@@ -42,12 +36,6 @@ public record DetectionMasksStep(
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 
-    /**
-     * @param objects empty unless it is a key frame
-     * @param image empty where there are no objects
-     */
-    public record Input(int frame, Optional<FrameObjects> objects, Optional<RgbImage> image) {}
-
     /** @param sam identity of the network; empty without it */
     public static StepKey key(StepKey detections, String sam) {
         return StepKey.of(Plan.Step.CRF.label(), VERSION)
@@ -57,35 +45,30 @@ public record DetectionMasksStep(
     }
 
     @Override
-    public Input read(int frame) {
-        Optional<FrameObjects> objects = CODEC.decode(detections.next());
-        return new Input(
-                frame,
-                objects,
-                objects.filter(some -> !some.objects().isEmpty()).map(some -> source.read(frame)));
+    public Supplier<byte[]> prepare(int frame, byte[] detections, Supplier<RgbImage> decoding) {
+        // There are none unless it is a key frame.
+        Optional<FrameObjects> found = CODEC.decode(detections);
+        Optional<RgbImage> image =
+                found.filter(some -> !some.objects().isEmpty()).map(some -> decoding.get());
+        return () -> CODEC.encode(found.map(some -> {
+            List<FrameObject> objects =
+                    image.map(seen -> describe(seen, some.objects())).orElse(List.of());
+            return new FrameObjects(frame, video.width(), video.height(), objects, some.partial());
+        }));
     }
 
-    @Override
-    public List<byte[]> compute(List<Input> inputs) {
-        return inputs.stream()
-                .map(input -> CODEC.encode(input.objects().map(found -> describe(input, found))))
-                .toList();
-    }
-
-    private FrameObjects describe(Input input, FrameObjects found) {
+    private List<FrameObject> describe(RgbImage image, List<FrameObject> found) {
         List<FrameObject> described = new ArrayList<>();
-        input.image().ifPresent(image -> {
-            Iterator<Rle> masks = masksOfBoxes(image, found.objects()).iterator();
-            for (FrameObject object : found.objects()) {
-                Rle mask = object.boxOnly() ? masks.next() : object.mask();
-                if (mask.area() > 0) {
-                    described.add(new FrameObject(mask, object.score())
-                            .with(object.identity(), object.category(), Appearance.of(image, BoxedMask.of(mask)))
-                            .resized(video.width(), video.height()));
-                }
+        Iterator<Rle> masks = masksOfBoxes(image, found).iterator();
+        for (FrameObject object : found) {
+            Rle mask = object.boxOnly() ? masks.next() : object.mask();
+            if (mask.area() > 0) {
+                described.add(new FrameObject(mask, object.score())
+                        .with(object.identity(), object.category(), Appearance.of(image, BoxedMask.of(mask)))
+                        .resized(video.width(), video.height()));
             }
-        });
-        return new FrameObjects(input.frame(), video.width(), video.height(), described, found.partial());
+        }
+        return described;
     }
 
     /** SAM sees each detection in the smallest tile that has it. */
@@ -112,21 +95,7 @@ public record DetectionMasksStep(
     }
 
     @Override
-    public long bytes() {
-        VideoInfo worked = WorkingFrames.of(video);
-        // The image, a tile of it, and SAM's input and embedding.
-        return 6L * worked.width() * worked.height() + (32 << 20);
-    }
-
-    @Override
-    public int place() {
-        return 3;
-    }
-
-    @Override
     public void close() {
-        detections.close();
-        source.close();
         sam.ifPresent(BoxSegmenter::close);
     }
 }

@@ -11,30 +11,27 @@ import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.segment.sam.BoxSegmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM. */
-public final class KeyFrameSegmenter implements Segmenter {
+/**
+ * Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM.
+ *
+ * @param found the model that {@code sam} names
+ */
+public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFolder>> found, ModelRuntime runtime)
+        implements Segmenter {
     /** The score of a box that a person gave; a carried one has less. */
     public static final double GIVEN_BOX = 0.9;
 
     private static final String DEFAULT_SAM = "sam2.1-hiera-tiny";
-
-    private final Optional<String> sam;
-    private final ModelRuntime runtime;
-    private final Optional<Supplier<ModelFolder>> found;
-
-    private KeyFrameSegmenter(Optional<String> sam, ModelRuntime runtime) {
-        this.sam = sam;
-        this.runtime = runtime;
-        found = sam.map(name -> lazily(runtime, name));
-    }
 
     /** A SAM is looked for at its first use, since flowcut plan describes steps whose models are not there yet. */
     static Supplier<ModelFolder> lazily(ModelRuntime runtime, String sam) {
@@ -43,21 +40,17 @@ public final class KeyFrameSegmenter implements Segmenter {
 
     /** For a proposer all of whose objects have masks. */
     public static KeyFrameSegmenter ofMasks(ModelRuntime runtime) {
-        return new KeyFrameSegmenter(Optional.empty(), runtime);
+        return new KeyFrameSegmenter(Optional.empty(), Optional.empty(), runtime);
     }
 
     public static KeyFrameSegmenter ofBoxes(OutlineConfig outline, ModelRuntime runtime) {
-        return new KeyFrameSegmenter(Optional.of(outline.byNetwork() ? outline.model() : DEFAULT_SAM), runtime);
+        String sam = outline.byNetwork() ? outline.model() : DEFAULT_SAM;
+        return new KeyFrameSegmenter(Optional.of(sam), Optional.of(lazily(runtime, sam)), runtime);
     }
 
     /** Tells apart the networks that give other masks; empty without SAM. */
     public String identity() {
         return found.map(Supplier::get).map(ModelFolder::identity).orElse("");
-    }
-
-    @Override
-    public Optional<String> sam() {
-        return sam;
     }
 
     @Override
@@ -78,12 +71,14 @@ public final class KeyFrameSegmenter implements Segmenter {
     @Override
     public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
         VideoKeys keys = proposals.keys();
-        Supplier<DetectionMasksStep> segmenting = () -> new DetectionMasksStep(
-                keys.video(),
-                keys.config().detector().tiles(),
+        VideoInfo worked = WorkingFrames.of(keys.video());
+        int tiles = keys.config().detector().tiles();
+        Supplier<MaskStep> segmenting = () -> new MaskStep(
                 host.videos().apply(keys.video()),
                 Records.open(host.store(), proposals.objects().apply(chunk)),
-                sam.map(name -> new BoxSegmenter(runtime, name)));
+                // The image, a tile of it, and SAM's input and embedding.
+                6L * worked.width() * worked.height() + (32 << 20),
+                new DetectionMasksStep(keys.video(), tiles, sam.map(name -> new BoxSegmenter(runtime, name))));
         return host.runner().run(key(proposals, chunk), chunk, segmenting, host.store(), progress);
     }
 }

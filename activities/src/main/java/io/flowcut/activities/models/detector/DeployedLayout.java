@@ -31,11 +31,6 @@ record DeployedLayout(int labels, int boxes, int scores) implements Layout {
     }
 
     @Override
-    public boolean masks() {
-        return false;
-    }
-
-    @Override
     public Framing frame(RgbImage image, ModelCard.Input input, int side) {
         return Framing.stretched(image, input, side, true);
     }

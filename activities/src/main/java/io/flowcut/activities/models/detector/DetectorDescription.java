@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Recognises a detector in an ONNX file, and makes its card from what the file, and the files that came with it, say. */
 public final class DetectorDescription {
@@ -170,12 +172,9 @@ public final class DetectorDescription {
 
     /** The largest number of an entry of the metadata, such as "[480, 640]". */
     private int largest(String key, int otherwise) {
-        return Pattern.compile("\\d{1,9}")
-                .matcher(graph.says(key))
-                .results()
-                .mapToInt(number -> Integer.parseInt(number.group()))
-                .max()
-                .orElse(otherwise);
+        Stream<MatchResult> numbers =
+                Pattern.compile("\\d{1,9}").matcher(graph.says(key)).results();
+        return numbers.mapToInt(one -> Integer.parseInt(one.group())).max().orElse(otherwise);
     }
 
     private int logits() {

@@ -24,7 +24,9 @@ interface Layout {
     List<Detection> decode(List<Tensor> outputs, Framing framing, int classes);
 
     /** Whether {@link #decode} gives masks. */
-    boolean masks();
+    default boolean masks() {
+        return false;
+    }
 
     /** A clause about what had to be assumed of a graph with so many class names, and how to decide it. */
     default Optional<String> assumption(OnnxSignature graph, int classes) {

@@ -124,8 +124,7 @@ record QueryLayout(int logits, int boxes, int maskLogits, boolean rfDetr) implem
 
     private static Tensor mask(Tensor masks, int query) {
         int cells = masks.length(2) * masks.length(3);
-        return new Tensor(
-                new long[] {masks.length(2), masks.length(3)},
-                Arrays.copyOfRange(masks.values(), query * cells, (query + 1) * cells));
+        float[] logits = Arrays.copyOfRange(masks.values(), query * cells, (query + 1) * cells);
+        return new Tensor(new long[] {masks.length(2), masks.length(3)}, logits);
     }
 }

@@ -25,13 +25,12 @@ final class SideBySide implements AutoCloseable {
     SideBySide(int count) {
         CountDownLatch started = new CountDownLatch(count);
         threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-            Thread thread = new Thread(
-                    () -> {
-                        JniUtils.setNumThreads(1);
-                        started.countDown();
-                        work.run();
-                    },
-                    "flowcut-image");
+            Runnable onOneCore = () -> {
+                JniUtils.setNumThreads(1);
+                started.countDown();
+                work.run();
+            };
+            Thread thread = new Thread(onOneCore, "flowcut-image");
             thread.setDaemon(true);
             return thread;
         });

@@ -25,7 +25,7 @@ import java.util.function.ToDoubleFunction;
  * {@code label} would get them. Where they are wrong, the usual mistakes are tried: vectors of another scale, order or
  * direction, and images of another normalisation or order of channels.
  */
-final class FlowTrial {
+record FlowTrial(Model<Graph> model, FlowConfig config) {
     /** Pixels that vectors may be off on average. */
     private static final double TOLERANCE = 0.5;
     /** Pixels at the border whose counterparts may be out of sight. */
@@ -40,13 +40,9 @@ final class FlowTrial {
             new Movement(-8, 20, false),
             new Movement(-20, -3, true));
 
-    private final Model<Graph> model;
-    private final FlowConfig config;
-
-    FlowTrial(Architecture.Trial<Graph> trial) {
-        model = trial.model();
+    static Finding run(Architecture.Trial<Graph> trial) {
         int side = Math.max(SMALLEST_SIDE, trial.flow().maxSide());
-        config = new FlowConfig(model.card().name(), 1, side);
+        return new FlowTrial(trial.model(), new FlowConfig(trial.model().card().name(), 1, side)).run();
     }
 
     /** A movement of the image's content in pixels; a tall image is as tall as others are wide. */
@@ -65,7 +61,7 @@ final class FlowTrial {
     }
 
     /** Of random weights, nothing more can be asked than that they run. */
-    Finding run() {
+    private Finding run() {
         ModelCard.Input input = model.card().input();
         boolean random = model.use().randomWeights();
         List<Estimate> estimates = new ArrayList<>();

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * #close()}.
  */
 public final class NetworkFlow implements FlowEstimator {
-    public static final Architecture<Graph> ARCHITECTURE = new Architecture<>(
-            ModelCard.Kind.FLOW, Architecture.Hub.NONE, Graph::load, trial -> new FlowTrial(trial).run(), 1);
+    public static final Architecture<Graph> ARCHITECTURE =
+            new Architecture<>(ModelCard.Kind.FLOW, Architecture.Hub.NONE, Graph::load, FlowTrial::run, 1);
 
     /** To be raised when fields change although model and configuration do not. */
     private static final int VERSION = 1;

@@ -17,7 +17,7 @@ import java.util.List;
  * Brox, MICCAI 2015) that learned from clips which were put together of FlowCut's pseudo-labels, with shadows, reflections, dust and things
  * in front. Thread-safe.
  */
-public final class FusionNetwork {
+public record FusionNetwork(Network<Graph> network) {
     public static final Architecture<Graph> ARCHITECTURE = new Architecture<>(
             ModelCard.Kind.FUSION,
             Architecture.Hub.NONE,
@@ -27,10 +27,8 @@ public final class FusionNetwork {
 
     private static final int MULTIPLE = ShippedModel.FUSION.card().input().multiple();
 
-    private final Network<Graph> network;
-
     public FusionNetwork(ModelRuntime runtime) {
-        network = runtime.network(ShippedModel.FUSION);
+        this(runtime.network(ShippedModel.FUSION));
     }
 
     /** How surely each pixel of a frame is an object, from 0 to 1. */

@@ -24,7 +24,7 @@ import org.apache.commons.lang3.function.FailableSupplier;
  * attempt goes on from there. Each byte is written at its own place in the file, so that two who load the same file, where
  * locks do not keep them apart, write the same.
  */
-final class BlobDownload {
+record BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress progress) {
     /** In a row that brought nothing. */
     private static final int ATTEMPTS = 4;
 
@@ -35,25 +35,15 @@ final class BlobDownload {
     /** A file's lock holds between processes alone. */
     private static final ConcurrentMap<Path, ReentrantLock> OWN_LOCKS = new ConcurrentHashMap<>();
 
-    private final HubConnection hub;
-    private final RemoteFile file;
-    private final Path blob;
-    private final Path partial;
-    private final Path lock;
-    private final Progress progress;
-
-    BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress progress) {
-        this.hub = hub;
-        this.file = file;
-        this.progress = progress;
-        blob = cache.blob(file.etag());
-        // Not the name that the hub's tools use: older ones write to the end of what they find, wherever that is.
-        partial = blob.resolveSibling(file.etag() + ".flowcut.incomplete");
-        lock = cache.lock(file.etag());
+    /** Not the name that the hub's tools use: older ones write to the end of what they find, wherever that is. */
+    private Path partial() {
+        return cache.blob(file.etag() + ".flowcut.incomplete");
     }
 
     /** Returns when the blob is there. */
     void run() {
+        Path blob = cache.blob(file.etag());
+        Path lock = cache.lock(file.etag());
         if (Files.isRegularFile(blob)) {
             return;
         }
@@ -65,10 +55,10 @@ final class BlobDownload {
                 waitForOthers(channel);
                 if (!Files.isRegularFile(blob)) {
                     Files.createDirectories(blob.getParent());
-                    checkSpace();
+                    checkSpace(blob.getParent());
                     load();
                     check();
-                    Files.move(partial, blob, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                    Files.move(partial(), blob, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
                 }
             }
         } catch (InterruptedException e) {
@@ -95,12 +85,12 @@ final class BlobDownload {
     }
 
     /** Better now than after an hour. Some file systems say nothing of their space, or 0. */
-    private void checkSpace() throws IOException {
+    private void checkSpace(Path folder) throws IOException {
         long needed = file.size() - size();
-        long free = Files.getFileStore(blob.getParent()).getUsableSpace();
+        long free = Files.getFileStore(folder).getUsableSpace();
         if (free > 0 && needed > free) {
             String cause = "no space left on the disk: " + file.name() + " needs " + needed / MEGABYTE + " MB more in "
-                    + blob.getParent() + ", and " + free / MEGABYTE + " MB are free";
+                    + folder + ", and " + free / MEGABYTE + " MB are free";
             throw HubFailure.storage(file.model(), cause, null);
         }
     }
@@ -133,21 +123,21 @@ final class BlobDownload {
 
     /** What has come so far and can be of this file. */
     private long size() throws IOException {
-        if (Files.notExists(partial)) {
+        if (Files.notExists(partial())) {
             return 0;
         }
-        long size = Files.size(partial);
+        long size = Files.size(partial());
         if (file.size() >= 0 && size <= file.size()) {
             return size;
         }
-        Files.delete(partial);
+        Files.delete(partial());
         return 0;
     }
 
     private void receive(long from) throws IOException, NetworkException {
         Content content = overNetwork(() -> hub.open(file, from));
         try (InputStream in = content.stream();
-                FileChannel out = FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                FileChannel out = FileChannel.open(partial(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             byte[] buffer = new byte[BUFFER];
             long at = content.start();
             FailableSupplier<Integer, IOException> next = () -> in.read(buffer);
@@ -183,11 +173,11 @@ final class BlobDownload {
     }
 
     private void check() throws IOException {
-        long size = Files.size(partial);
+        long size = Files.size(partial());
         if ((file.size() < 0 || size == file.size()) && digest(size).equals(file.etag())) {
             return;
         }
-        Files.delete(partial);
+        Files.delete(partial());
         String cause = " and was thrown away: its size or digest is not the one that the hub names";
         throw HubFailure.storage(
                 file.model(), file.name() + " came damaged from " + file.place().host() + cause, null);
@@ -196,11 +186,11 @@ final class BlobDownload {
     /** The digest of the kind that the hub gives: SHA-256 of a large file, Git's name for a small one. */
     private String digest(long size) throws IOException {
         if (Sha256.isDigest(file.etag())) {
-            return Sha256.of(partial);
+            return Sha256.of(partial());
         }
         if (file.etag().matches("[0-9a-f]{40}")) {
             byte[] header = ("blob " + size + "\0").getBytes(StandardCharsets.US_ASCII);
-            return DigestUtils.sha1Hex(Bytes.concat(header, Files.readAllBytes(partial)));
+            return DigestUtils.sha1Hex(Bytes.concat(header, Files.readAllBytes(partial())));
         }
         // Some mirrors have names of their own, which say nothing of the content.
         return file.etag();

@@ -17,7 +17,7 @@ import java.util.List;
  * The objectness and the instance embedding of each patch of a frame. The network is the first ten blocks of DINOv2 ViT-S/14
  * (Oquab et al., 2024) with small heads that were self-trained on FlowCut's pseudo-labels. Thread-safe.
  */
-public final class ObjectnessNetwork {
+public record ObjectnessNetwork(Network<Graph> network) {
     /**
      * Numbers of an instance embedding: a row, a column, two of no meaning, and how sharp it is. All parts of an object have the same
      * one, as far as the network can tell (Neven et al., Instance Segmentation by Jointly Optimizing Spatial Embeddings and Clustering
@@ -31,8 +31,6 @@ public final class ObjectnessNetwork {
     /** What a number of a descriptor is multiplied by to become a byte; nearly all lie between -8 and 8. */
     private static final float LEVELS = 16;
 
-    private final Network<Graph> network;
-
     /**
      * What the network predicts for each place of a grid.
      *
@@ -44,7 +42,7 @@ public final class ObjectnessNetwork {
     }
 
     public ObjectnessNetwork(ModelRuntime runtime) {
-        network = runtime.network(ShippedModel.OBJECTNESS);
+        this(runtime.network(ShippedModel.OBJECTNESS));
     }
 
     /** The digest of the checkpoint that descriptors come from. Trained models record it, and work with any export of it. */
@@ -89,10 +87,6 @@ public final class ObjectnessNetwork {
     public Tensor tokens(List<RgbImage> images, int rows, int columns) {
         long[] shape = {images.size(), (long) rows * columns, CARD.dimension()};
         return new Tensor(shape, run(images, rows, columns).get(0).values());
-    }
-
-    public Network<Graph> network() {
-        return network;
     }
 
     /** Tokens, objectness, offsets and descriptors, each (frames, patches, numbers). */

@@ -12,9 +12,6 @@ import java.lang.management.MemoryUsage;
 public record ComputeDevice(int gpu) {
     public static final ComputeDevice CPU = new ComputeDevice(-1);
 
-    /** What a setting may look like: auto, cpu, gpu or gpu:N. */
-    public static final String PATTERN = "auto|cpu|gpu(:[0-9]{1,2})?";
-
     public boolean isGpu() {
         return gpu >= 0;
     }

@@ -81,11 +81,11 @@ public record Cuda(int gpus, Optional<String> obstacle) {
             return Optional.of("the NVIDIA driver fails with CUDA error " + status + "; check it with nvidia-smi")
                     .filter(any -> hasDeviceFile && status != NO_DEVICE);
         }
-        return Optional.of(
-                library(RUNTIME).isEmpty()
-                        ? "the CUDA runtime libcudart is not found; install it as \"On a GPU\" in docs/models.md says,"
-                                + " or use the CUDA image"
-                        : "the CUDA runtime does not work with this NVIDIA driver; install a driver for CUDA 12");
+        if (library(RUNTIME).isEmpty()) {
+            return Optional.of("the CUDA runtime libcudart is not found; install it as \"On a GPU\" in docs/models.md"
+                    + " says, or use the CUDA image");
+        }
+        return Optional.of("the CUDA runtime does not work with this NVIDIA driver; install a driver for CUDA 12");
     }
 
     private static Optional<NativeLibrary> library(String name) {

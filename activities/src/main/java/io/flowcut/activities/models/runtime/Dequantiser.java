@@ -11,35 +11,35 @@ import java.util.List;
  * Rewrites the 8-bit matrix products of an ONNX graph as products of floats. ONNX Runtime's CUDA provider has neither
  * DynamicQuantizeLinear nor MatMulInteger for unsigned bytes, and would copy every such layer to the CPU and back.
  */
-final class Dequantiser {
+record Dequantiser(GraphProto.Builder graph) {
 
     private static final String PRODUCT = "MatMulInteger";
     private static final int FLOAT = TensorProto.DataType.FLOAT_VALUE;
 
-    private final GraphProto.Builder graph;
-
-    private Dequantiser(GraphProto source) {
-        // The types that are noted for values between the nodes no longer hold.
-        graph = source.toBuilder().clearNode().clearValueInfo();
-        for (NodeProto node : source.getNodeList()) {
-            switch (node.getOpType()) {
-                case "DynamicQuantizeLinear" -> keepFloats(node);
-                case PRODUCT -> add("MatMul", node.getOutput(0), operand(node, 0), operand(node, 1));
-                default -> graph.addNode(node);
-            }
-        }
-    }
-
     /** The same model in floats; itself when it has no 8-bit products, or uses its integers in another way as well. */
     static ModelProto apply(ModelProto model) {
         List<NodeProto> nodes = model.getGraph().getNodeList();
-        boolean applies = nodes.stream().anyMatch(node -> node.getOpType().equals(PRODUCT))
-                && nodes.stream().allMatch(node -> mayGiveFloats(node, nodes));
-        return applies
-                ? model.toBuilder()
-                        .setGraph(new Dequantiser(model.getGraph()).graph)
-                        .build()
-                : model;
+        if (nodes.stream().noneMatch(node -> node.getOpType().equals(PRODUCT))
+                || !nodes.stream().allMatch(node -> mayGiveFloats(node, nodes))) {
+            return model;
+        }
+        // The types that are noted for values between the nodes no longer hold.
+        GraphProto.Builder graph = model.getGraph().toBuilder().clearNode().clearValueInfo();
+        nodes.forEach(new Dequantiser(graph)::rewrite);
+        return model.toBuilder().setGraph(graph).build();
+    }
+
+    private void rewrite(NodeProto node) {
+        switch (node.getOpType()) {
+            case "DynamicQuantizeLinear" -> {
+                // The activations stay as they are, with a scale of 1 and a zero point of 0.
+                add("Identity", node.getOutput(0), node.getInput(0));
+                constant(node.getOutput(1), 1);
+                constant(node.getOutput(2), 0);
+            }
+            case PRODUCT -> add("MatMul", node.getOutput(0), operand(node, 0), operand(node, 1));
+            default -> graph.addNode(node);
+        }
     }
 
     private static boolean mayGiveFloats(NodeProto node, List<NodeProto> nodes) {
@@ -55,13 +55,6 @@ final class Dequantiser {
         return nodes.stream()
                 .allMatch(node -> node.getOpType().equals(operator)
                         || !node.getInputList().contains(value));
-    }
-
-    /** The activations stay as they are, with a scale of 1 and a zero point of 0. */
-    private void keepFloats(NodeProto quantise) {
-        add("Identity", quantise.getOutput(0), quantise.getInput(0));
-        constant(quantise.getOutput(1), 1);
-        constant(quantise.getOutput(2), 0);
     }
 
     private void constant(String name, float value) {
@@ -80,11 +73,8 @@ final class Dequantiser {
     }
 
     private String cast(String value, String name) {
-        add("Cast", name, value)
-                .addAttributeBuilder()
-                .setName("to")
-                .setType(AttributeProto.AttributeType.INT)
-                .setI(FLOAT);
+        AttributeProto.Builder to = add("Cast", name, value).addAttributeBuilder();
+        to.setName("to").setType(AttributeProto.AttributeType.INT).setI(FLOAT);
         return name;
     }
 

@@ -1,13 +1,14 @@
 package io.flowcut.activities.models.runtime;
 
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,7 @@ public final class Devices {
         // An answer takes a kernel on the GPU.
         Map<String, Optional<String>> known = new ConcurrentHashMap<>();
         this.engineObstacles = engine -> known.computeIfAbsent(engine, engineObstacles);
-        if (!setting.matches(ComputeDevice.PATTERN)) {
+        if (!setting.matches("auto|cpu|gpu(:[0-9]{1,2})?")) {
             throw FlowCutException.config(key + ": " + setting + " is not allowed; allowed: auto, cpu, gpu or gpu:N");
         }
         if (setting.startsWith("gpu")) {
@@ -59,13 +60,9 @@ public final class Devices {
         if (gpu(setting).gpu() >= found.gpus()) {
             throw unavailable("this machine shows " + found.describe() + "; allowed here: auto, cpu");
         }
-        List<String> obstacles = Engines.ALL.stream()
-                .map(engineObstacles)
-                .takeWhile(Optional::isPresent)
-                .map(Optional::get)
-                .toList();
-        if (obstacles.size() == Engines.ALL.size()) {
-            throw unavailable(String.join(". ", obstacles));
+        if (Engines.ALL.stream().map(engineObstacles).allMatch(Optional::isPresent)) {
+            Stream<String> obstacles = Engines.ALL.stream().map(engineObstacles).flatMap(Optional::stream);
+            throw unavailable(obstacles.collect(Collectors.joining(". ")));
         }
     }
 

@@ -123,17 +123,15 @@ public final class ModelRuntime implements AutoCloseable {
      * side by side, and the result does not depend on the number of cores.
      */
     public Network<Graph> network(ShippedModel model) {
-        return graph(model.card().name(), placement -> Graph.load(model, placement));
+        Function<Placement, Graph> loader = placement -> Graph.load(model, placement);
+        return keep(create(model.card().name(), Engines.ONNX_RUNTIME, loader, ON_THE_CALLER));
     }
 
     /** An ONNX file that runs like a shipped network. It is loaded at once, so the file may go. */
     public Network<Graph> network(String name, Path file) {
-        Network<Graph> network = graph(name, placement -> Graph.load(file, placement));
+        Network<Graph> network =
+                keep(create(name, Engines.ONNX_RUNTIME, placement -> Graph.load(file, placement), ON_THE_CALLER));
         return network.run("loading", loaded -> network);
-    }
-
-    private Network<Graph> graph(String name, Function<Placement, Graph> loader) {
-        return keep(create(name, Engines.ONNX_RUNTIME, loader, ON_THE_CALLER));
     }
 
     private <N extends AutoCloseable> Network<N> create(

@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
-import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 
@@ -23,11 +22,6 @@ public record ImageEmbedding(Tensor coarse, Tensor middle, Tensor fine) {
 
         Features withCoarse(NDArray other) {
             return new Features(other, middle, fine);
-        }
-
-        ImageEmbedding copy() {
-            return new ImageEmbedding(
-                    EngineArrays.tensor(coarse), EngineArrays.tensor(middle), EngineArrays.tensor(fine));
         }
     }
 

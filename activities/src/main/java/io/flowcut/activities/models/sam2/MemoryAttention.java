@@ -39,7 +39,6 @@ final class MemoryAttention extends ConfiguredLayer {
 
     private record Seen(NDArray keys, NDArray values, Turn turn) {}
 
-    /** @param config the network's config.json */
     MemoryAttention(JsonNode config) {
         super(config);
     }

@@ -14,12 +14,12 @@ import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import java.util.List;
 
-/** Joins an image and the mask of an object in it to the tokens of a {@link Memory} (Ravi et al. 2024). */
+/** Joins an image and the mask of an object in it to the tokens of a {@link Sam.Memory} (Ravi et al. 2024). */
 final class MemoryEncoder extends ConfiguredLayer {
     private static final double EPSILON = 1e-6;
 
     /** So often a mask is halved until a pixel of it is a token. Each time it gets four times the channels. */
-    private static final int HALVINGS = Integer.numberOfTrailingZeros(SamNetwork.TOKEN);
+    private static final int HALVINGS = Integer.numberOfTrailingZeros(Sam.TOKEN);
 
     private final int width = size("memory_encoder_hidden_size");
     private final List<Halving> halvings = parts("mask_downsampler.layers.", HALVINGS, i -> new Halving(1 << (2 * i)));
@@ -30,7 +30,6 @@ final class MemoryEncoder extends ConfiguredLayer {
     private final Pointwise projection =
             part("projection", new Pointwise(width, size("memory_encoder_output_channels")));
 
-    /** @param config the network's config.json */
     MemoryEncoder(JsonNode config) {
         super(config);
     }

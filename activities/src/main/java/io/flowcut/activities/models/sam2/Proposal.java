@@ -11,7 +11,7 @@ import io.flowcut.workflows.video.Box;
  * @param logits at a quarter of the image's height and width, row by row; above 0 on the object
  * @param score how well the mask covers its object, as the network estimates it: intersection over union
  * @param presence logit: above 0 when the object is in the image at all
- * @param pointer what the object is as a whole, for a {@link Memory}
+ * @param pointer what the object is as a whole, for a {@link Sam.Memory}
  */
 public record Proposal(float[] logits, float score, float presence, float[] pointer) {
     /** The height and width of the logits. */

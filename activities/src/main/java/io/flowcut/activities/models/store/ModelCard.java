@@ -89,20 +89,10 @@ public record ModelCard(
     public static ModelCard of(
             String name, Kind kind, Origin origin, String file, Input input, int patch, int dimension) {
         Optional<String> sha256 = Optional.empty();
+        Precision precision = Precision.FP32;
+        Optional<DetectorCard> detector = Optional.empty();
         return new ModelCard(
-                name,
-                kind,
-                origin,
-                file,
-                sha256,
-                Precision.FP32,
-                input,
-                patch,
-                dimension,
-                0,
-                false,
-                List.of(),
-                Optional.empty());
+                name, kind, origin, file, sha256, precision, input, patch, dimension, 0, false, List.of(), detector);
     }
 
     /**

@@ -26,25 +26,22 @@ public record TokenGrid(int fixedRows, int fixedColumns, double shorterSide) {
     }
 
     public int rows(RgbImage image) {
-        return rows(image.width(), image.height());
+        return length(fixedRows, image.height(), image.width());
     }
 
     public int columns(RgbImage image) {
-        return columns(image.width(), image.height());
+        return length(fixedColumns, image.width(), image.height());
     }
 
-    int rows(int width, int height) {
-        return fixedRows > 0 ? fixedRows : fitted(height, width, height);
+    /** For an image of this size in pixels. */
+    long tokens(int width, int height) {
+        return (long) length(fixedRows, height, width) * length(fixedColumns, width, height);
     }
 
-    int columns(int width, int height) {
-        return fixedColumns > 0 ? fixedColumns : fitted(width, width, height);
-    }
-
-    private int fitted(int side, int width, int height) {
-        double shorter = Math.min(width, height);
-        double aspect = Math.max(width, height) / shorter;
+    private int length(int fixed, int side, int otherSide) {
+        double shorter = Math.min(side, otherSide);
+        double aspect = Math.max(side, otherSide) / shorter;
         double tokens = aspect > LARGEST_ASPECT ? shorterSide * Math.sqrt(LARGEST_ASPECT / aspect) : shorterSide;
-        return Math.max(1, (int) Math.rint(side * tokens / shorter));
+        return fixed > 0 ? fixed : Math.max(1, (int) Math.rint(side * tokens / shorter));
     }
 }

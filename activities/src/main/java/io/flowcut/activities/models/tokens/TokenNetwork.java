@@ -127,7 +127,7 @@ public final class TokenNetwork {
     /** The same for all frames, since those of a video have one size. */
     private BatchSize batchSize(int width, int height) {
         if (batch == null) {
-            long tokens = (long) grid.rows(width, height) * grid.columns(width, height);
+            long tokens = grid.tokens(width, height);
             int dimension = model.card().dimension();
             // ONNX Runtime holds the attention of all heads, twice; PyTorch never holds it.
             boolean holds = model.folder().engine() == ModelFolder.Engine.ONNX_RUNTIME;

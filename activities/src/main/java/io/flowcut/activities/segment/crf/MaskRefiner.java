@@ -48,7 +48,7 @@ public final class MaskRefiner {
     }
 
     /** Bytes that refining the masks of a frame takes at most, with the frame itself. */
-    static long bytes(CrfConfig config, int width, int height) {
+    public static long bytes(CrfConfig config, int width, int height) {
         long pixels = (long) width * height;
         double reduced = Math.min(1, config.maxSide() / (double) Math.max(width, height));
         return BYTES_PER_PIXEL * pixels + (long) (BYTES_PER_WORKING_PIXEL * reduced * reduced * pixels);
@@ -123,28 +123,17 @@ public final class MaskRefiner {
                 }
             }
         }
-        return measure(frame, owner, candidates, boxes);
-    }
-
-    private List<FrameObject> measure(RgbImage frame, int[] owner, List<Candidate> candidates, List<Box> boxes) {
         List<FrameObject> masks = new ArrayList<>(candidates.size());
         for (int index = 0; index < candidates.size(); index++) {
             int number = index + 1;
-            BinaryMask mask =
-                    BinaryMask.where(frame.width(), frame.height(), boxes.get(index), pixel -> owner[pixel] == number);
+            BinaryMask mask = BinaryMask.where(width, height, boxes.get(index), pixel -> owner[pixel] == number);
             Rle runs = Rle.encode(mask);
             if (runs.area() > 0) {
                 FrameObject source = candidates.get(index).source();
-                ColourHistogram colours = ColourMeter.process(frame, mask);
                 boolean boxOnly = source.boxOnly() && !config.enabled();
-                masks.add(new FrameObject(
-                        runs,
-                        boxOnly,
-                        source.score(),
-                        colours,
-                        source.identity(),
-                        source.category(),
-                        source.embedding()));
+                ColourHistogram colours = ColourMeter.process(frame, mask);
+                masks.add(new FrameObject(runs, boxOnly, source.score(), colours, null, null, null)
+                        .with(source.identity(), source.category(), source.embedding()));
             }
         }
         return List.copyOf(masks);

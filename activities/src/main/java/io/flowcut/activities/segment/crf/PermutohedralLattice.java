@@ -1,7 +1,6 @@
 package io.flowcut.activities.segment.crf;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 
 /**
  * A permutohedral lattice over a set of points: the Gaussian filter in d dimensions of Adams, Baek and Davis, "Fast
@@ -26,7 +25,7 @@ final class PermutohedralLattice {
     private final VertexTable vertices = new VertexTable();
     private final long[] stepFromZero;
     private final long[] stepFromOther;
-    private int[] slots = new int[0];
+    int[] slots = new int[0];
     private float[] weights = new float[0];
     /** By axis and vertex: the slot of the next vertex along the axis, and whether there is none before. */
     private int[] next = new int[0];
@@ -52,16 +51,10 @@ final class PermutohedralLattice {
         axes = upper.length + 1;
         places = (axes + GROUP - 1) / GROUP * GROUP;
         locator = new SimplexLocator(upper, deviations);
-        stepFromZero = IntStream.range(0, axes).mapToLong(locator::stepFromZero).toArray();
-        stepFromOther =
-                IntStream.range(0, axes).mapToLong(locator::stepFromOther).toArray();
+        stepFromZero = locator.steps(true);
+        stepFromOther = locator.steps(false);
         chains = new int[axes][0];
         chainsEnd = new int[axes];
-    }
-
-    /** The slots of the vertices of the first points. */
-    int[] slots(int points) {
-        return Arrays.copyOf(slots, places * points);
     }
 
     /** @param features of the points, each between 0 and its upper limit */
@@ -89,10 +82,6 @@ final class PermutohedralLattice {
             for (int point = 0; point < length; point++, at += places) {
                 for (int k = 0; k < axes; k++) {
                     slots[at + k] = vertices.findOrAdd(keys[axes * point + k]);
-                }
-                for (int k = axes; k < places; k++) {
-                    slots[at + k] = 0;
-                    weights[at + k] = 0;
                 }
             }
         }
@@ -128,7 +117,6 @@ final class PermutohedralLattice {
         }
         int[] list = chains[axis];
         int length = 1;
-        list[0] = 0;
         for (int slot = VertexTable.FIRST; slot < end; slot++) {
             int neighbour = next[row + slot];
             if (neighbour == VertexTable.MISSING || !first[row + slot]) {

@@ -125,15 +125,11 @@ final class SimplexLocator {
         return new FlowCutException(ErrorType.CONFIG, "crf: deviations are too small for an image of this size");
     }
 
-    /** What a step along {@code axis} (0 to d) adds to the key of a vertex of remainder 0. */
-    long stepFromZero(int axis) {
-        return dimension
-                + (dimension + 1) * (stride[axis] - Arrays.stream(stride).sum());
-    }
-
-    /** What a step along {@code axis} (0 to d) adds to the key of a vertex of another remainder. */
-    long stepFromOther(int axis) {
-        return (dimension + 1) * stride[axis] - 1;
+    /** What a step along each axis (0 to d) adds to the key of a vertex: of remainder 0, or of another one. */
+    long[] steps(boolean fromZero) {
+        long shift =
+                fromZero ? dimension - (dimension + 1) * Arrays.stream(stride).sum() : -1;
+        return Arrays.stream(stride).map(one -> (dimension + 1) * one + shift).toArray();
     }
 
     /**
@@ -146,23 +142,24 @@ final class SimplexLocator {
      * @param step places from one point's weights to the next one's
      */
     void locate(int[][] features, int length, long[] keys, float[] weights, int at, int step) {
-        elevate(features, length);
-        round(length);
-        sort(length);
-        moveToZeroSum(length);
-        sort(length);
-        for (int point = 0; point < length; point++) {
-            read(point, keys, weights, at + point * step);
-        }
-    }
-
-    private void elevate(int[][] features, int length) {
         Arrays.fill(sum, 0, length, 0);
         for (int i = dimension; i > 0; i--) {
             scale(features[i - 1], multiplier[i - 1], finer[i - 1], finerBits[i - 1], scaled, length);
             elevate(scaled, i, sum, residual[i], length);
         }
         System.arraycopy(sum, 0, residual[0], 0, length);
+        Arrays.fill(total, 0, length, 0);
+        for (int i = 0; i <= dimension; i++) {
+            round(residual[i], cell[i], total, fractionBits, dimension - i, length);
+        }
+        sort(length);
+        for (int place = 0; place <= dimension; place++) {
+            moveToZeroSum(residual[place], total, place, dimension, fractionBits + TAG_BITS, length);
+        }
+        sort(length);
+        for (int point = 0; point < length; point++) {
+            read(point, keys, weights, at + point * step);
+        }
     }
 
     private static void scale(int[] feature, int multiplier, int finer, int finerBits, int[] scaled, int length) {
@@ -179,13 +176,6 @@ final class SimplexLocator {
     }
 
     /** Nearest cell of each coordinate, and the residual with the coordinate's number. */
-    private void round(int length) {
-        Arrays.fill(total, 0, length, 0);
-        for (int i = 0; i <= dimension; i++) {
-            round(residual[i], cell[i], total, fractionBits, dimension - i, length);
-        }
-    }
-
     private static void round(int[] coordinate, int[] cells, int[] total, int bits, int tag, int length) {
         int half = 1 << (bits - 1);
         for (int p = 0; p < length; p++) {
@@ -208,8 +198,7 @@ final class SimplexLocator {
 
     private static void exchange(int[] larger, int[] smaller, int length) {
         for (int p = 0; p < length; p++) {
-            // The difference where it is negative, else 0: arithmetic that the JIT vectorises, as it does not min and
-            // max.
+            // The difference where it is negative, else 0. The JIT vectorises this, and not min and max.
             int difference = larger[p] - smaller[p];
             int swapped = difference & (difference >> 31);
             larger[p] -= swapped;
@@ -221,13 +210,7 @@ final class SimplexLocator {
      * Moves those coordinates by a cell that were rounded worst, so that the vertex lies on the hyperplane: the smallest
      * residuals where the cells add up to too much, the largest where to too little.
      */
-    private void moveToZeroSum(int length) {
-        for (int place = 0; place <= dimension; place++) {
-            move(residual[place], total, place, dimension, fractionBits + TAG_BITS, length);
-        }
-    }
-
-    private static void move(int[] residuals, int[] total, int place, int most, int bits, int length) {
+    private static void moveToZeroSum(int[] residuals, int[] total, int place, int most, int bits, int length) {
         for (int p = 0; p < length; p++) {
             int moved = place + total[p];
             int up = (most - moved) >>> 31;

@@ -33,12 +33,12 @@ final class MaskVote {
             float[] sums = new float[owners.length];
             claim.track().ifPresent(mask -> mask.forEachPixel(pixel -> sums[pixel] = INSIDE));
             Box box = claim.warped().stream()
-                    .map(warped -> warped.box)
+                    .map(WarpedMask::box)
                     .reduce(Box::with)
                     .orElse(new Box(0, 0, 0, 0));
             Rle own = Rle.encode(BinaryMask.where(width, height, box, pixel -> {
                 for (WarpedMask warped : claim.warped()) {
-                    sums[pixel] += warped.at(pixel % width, pixel / width);
+                    sums[pixel] += warped.logits().at(pixel % width, Math.floorDiv(pixel, width));
                 }
                 return sums[pixel] > OUTSIDE;
             }));

@@ -11,7 +11,6 @@ import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -43,18 +42,15 @@ public final class PromptFollower implements AutoCloseable {
     private final ClickChoice clicks;
     private final Map<Integer, Followed> objects = new TreeMap<>();
 
-    private static final class Followed {
-        private final ObjectFollower follower;
-
-        /** The frames in which it may be. */
-        private final FrameRange range;
-
-        /** Into how many steps the way to the next key frame is divided. */
-        private int steps = 2;
-
-        Followed(ObjectFollower follower, FrameRange range) {
-            this.follower = follower;
-            this.range = range;
+    /**
+     * @param range the frames in which it may be
+     * @param shape its mask where it was seen last, as of the last key frame
+     * @param steps into how many the way to the next key frame is divided
+     */
+    private record Followed(ObjectFollower follower, FrameRange range, Rle shape, int steps) {
+        Followed atNextKeyFrame() {
+            double alike = follower.expected().isEmpty() ? 1 : shapeIou(shape, follower.recent());
+            return new Followed(follower, range, follower.recent(), alike < FAST ? STEPS : alike < CHANGING ? 2 : 1);
         }
     }
 
@@ -95,7 +91,7 @@ public final class PromptFollower implements AutoCloseable {
         return mask(seed).map(first -> {
             ObjectFollower follower =
                     clicks.follower(first).from(recent.flatMap(this::mask).orElse(first), missed);
-            objects.put(number, new Followed(follower, range));
+            objects.put(number, new Followed(follower, range, follower.recent(), 2));
             return object(first);
         });
     }
@@ -112,10 +108,8 @@ public final class PromptFollower implements AutoCloseable {
      */
     public Map<Integer, Map<Integer, FrameObject>> advance(int from, int to) {
         objects.values().removeIf(object -> object.follower.isLostFor(PATIENCE));
-        Map<Followed, Rle> before = new HashMap<>();
         NavigableMap<Integer, Map<Integer, ObjectFollower>> due = new TreeMap<>();
         objects.forEach((number, object) -> {
-            before.put(object, object.follower.recent());
             for (int step = 1; step <= object.steps; step++) {
                 int frame = between(from, to, step * STEPS / object.steps);
                 if (frame != from && object.range.first() <= frame && frame < object.range.end()) {
@@ -125,10 +119,7 @@ public final class PromptFollower implements AutoCloseable {
         });
         Map<Integer, Map<Integer, FrameObject>> seen = new TreeMap<>();
         (from < to ? due : due.descendingMap()).forEach((frame, some) -> seen.put(frame, look(frame, some)));
-        before.forEach((object, mask) -> {
-            double alike = object.follower.expected().isEmpty() ? 1 : shapeIou(mask, object.follower.recent());
-            object.steps = alike < FAST ? STEPS : alike < CHANGING ? 2 : 1;
-        });
+        objects.replaceAll((number, object) -> object.atNextKeyFrame());
         return seen;
     }
 

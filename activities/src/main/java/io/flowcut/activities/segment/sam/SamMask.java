@@ -19,13 +19,16 @@ record SamMask(Crop crop, Proposal proposal, Rle mask) {
     /** How surely each place of the frame belongs to the object. Not thread-safe. */
     interface Logits {
         float at(float x, float y);
+
+        /** The pixels of a box that are on the object, in a frame of this size. */
+        default BinaryMask positive(int width, int height, Box box) {
+            return BinaryMask.where(width, height, box, pixel -> at(pixel % width, Math.floorDiv(pixel, width)) > 0);
+        }
     }
 
     /** Width and height are those of the frame. */
     static SamMask of(Crop crop, Proposal proposal, int width, int height) {
-        Logits logits = logits(crop.box(), proposal);
-        BinaryMask inside = BinaryMask.where(
-                width, height, crop.box(), pixel -> logits.at(pixel % width, Math.floorDiv(pixel, width)) > 0);
+        BinaryMask inside = logits(crop.box(), proposal).positive(width, height, crop.box());
         Specks.remove(inside);
         return new SamMask(crop, proposal, Rle.encode(inside));
     }

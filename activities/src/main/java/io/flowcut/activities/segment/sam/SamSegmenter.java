@@ -9,10 +9,10 @@ import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.ImageEmbedding;
-import io.flowcut.activities.models.sam2.Memory;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
+import io.flowcut.activities.models.sam2.Sam.Memory;
 import io.flowcut.activities.models.store.ModelCard;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,9 +22,6 @@ import java.util.function.IntFunction;
 
 /** Puts the questions about a shot to SAM 2.1. Thread-safe. */
 final class SamSegmenter implements Segmenter {
-    /** Memory for the crops that are kept as SAM sees them, so that further objects need not encode them again. */
-    static final long KEPT_BYTES = 190L << 20;
-
     /** Bytes of an encoded crop for each of its pixels. */
     private static final long BYTES_PER_PIXEL = 16;
 
@@ -41,7 +38,7 @@ final class SamSegmenter implements Segmenter {
     /**
      * @param model stays open
      * @param input the height and width at which it sees crops
-     * @param bytes at most {@link #KEPT_BYTES}
+     * @param bytes for the crops that are kept as SAM sees them
      * @param alive run before each question; may throw to end the work
      */
     SamSegmenter(

@@ -25,11 +25,14 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
     /** Support in its own frame below which a winner is not worth tracking into the others. */
     private static final double LEAST_OWN_SUPPORT = 0.08;
 
+    /** Support below which the shot does not agree on an object. */
+    private static final double LEAST_SUPPORT = 0.05;
+
     /** Share of a seed that other objects may have. */
     private static final double MOST_TAKEN = 0.3;
 
     /** @param support the mean over the frames that voted; 0.2 to 1 for most objects, and next to 0 for shadows and spray */
-    record Seed(SamMask predicted, double support) {}
+    private record Seed(SamMask predicted, double support) {}
 
     private record Probe(Crop crop, ProposalVote vote) {}
 
@@ -39,7 +42,7 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
      * @param foreground by frame, what no object has yet
      * @param others objects that are tracked already
      */
-    Optional<Seed> process(PromptTrack prompt, IntFunction<Rle> foreground, List<TrackedObject> others) {
+    Optional<SamMask> process(PromptTrack prompt, IntFunction<Rle> foreground, List<TrackedObject> others) {
         List<Probe> probes = Concurrently.map(
                 frames(prompt, others.isEmpty() ? PROBES : FEWER_PROBES),
                 mask -> probe(mask, foreground.apply(mask.frame())));
@@ -56,7 +59,9 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
                 .sorted(Comparator.comparingDouble(Seed::support).reversed())
                 .limit((probes.size() + 1) / 2)
                 .map(winner -> new Seed(winner.predicted(), support(winner.predicted(), probes)))
-                .max(Comparator.comparingDouble(Seed::support));
+                .max(Comparator.comparingDouble(Seed::support))
+                .filter(seed -> seed.support() >= LEAST_SUPPORT)
+                .map(Seed::predicted);
     }
 
     /** Evenly spread over the masks that are not much smaller than usual, as those of an occluded object are. */

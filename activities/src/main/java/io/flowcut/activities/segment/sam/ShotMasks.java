@@ -2,6 +2,8 @@ package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.runtime.Model;
+import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
@@ -19,7 +21,10 @@ import java.util.function.UnaryOperator;
  * The masks of a shot by SAM: objects are {@linkplain ShotTracker followed} through key frames and carried through the
  * {@linkplain Span spans} between. A mask of FlowCut's that none of them accounts for stays, with a lower score.
  */
-final class ShotMasks {
+public final class ShotMasks {
+    /** Memory for the crops that are kept as SAM sees them, so that further objects need not encode them again. */
+    public static final long KEPT_BYTES = 190L << 20;
+
     /** Masks that SAM predicts between two key frames, for all objects together; what one does not use is left to the next. */
     private static final int MASKS_A_SPAN = 1;
 
@@ -42,9 +47,18 @@ final class ShotMasks {
         tracker = new ShotTracker(segmenter, shot);
     }
 
-    /** The masks of each frame, at the size of the images. */
+    /**
+     * The masks of each frame, at the size of the images.
+     *
+     * @param alive run before each question; may throw to end the work
+     */
+    public static List<List<FrameObject>> of(Shot shot, Model<Sam> sam, FlowEstimator flow, Runnable alive) {
+        Segmenter segmenter = new SamSegmenter(sam, Sam::fastSide, shot.images()::get, KEPT_BYTES, alive);
+        return new ShotMasks(shot, segmenter, flow).process();
+    }
+
     List<List<FrameObject>> process() {
-        List<ShotTracker.Found> objects = tracker.process();
+        List<TrackedObject> objects = tracker.process();
         if (!objects.isEmpty()) {
             return carry(objects);
         }
@@ -56,7 +70,7 @@ final class ShotMasks {
     }
 
     /** While SAM works on one span, another thread counts the votes of the one before, and estimates the flow of the next. */
-    private List<List<FrameObject>> carry(List<ShotTracker.Found> objects) {
+    private List<List<FrameObject>> carry(List<TrackedObject> objects) {
         List<List<FrameObject>> frames = new ArrayList<>();
         Deque<List<MaskVote.Claim>> uncounted = new ArrayDeque<>();
         Runnable count = () -> {
@@ -74,9 +88,8 @@ final class ShotMasks {
             });
             for (int t = first; t < Math.max(span.last(), first + 1); t++) {
                 int frame = t;
-                uncounted.add(objects.stream()
-                        .map(found -> span.claim(found.object(), frame))
-                        .toList());
+                uncounted.add(
+                        objects.stream().map(one -> span.claim(one, frame)).toList());
             }
         }
         count.run();
@@ -88,7 +101,7 @@ final class ShotMasks {
         return new Span(shot.images(), first, last, flow);
     }
 
-    private List<FrameObject> masks(List<ShotTracker.Found> objects, List<MaskVote.Claim> claims, int frame) {
+    private List<FrameObject> masks(List<TrackedObject> objects, List<MaskVote.Claim> claims, int frame) {
         RgbImage image = shot.images().get(frame);
         List<Rle> voted = MaskVote.on(claims, image.width(), image.height());
         List<FrameObject> masks = new ArrayList<>();

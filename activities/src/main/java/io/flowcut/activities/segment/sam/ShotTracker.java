@@ -23,9 +23,6 @@ final class ShotTracker {
     /** Masks that must be left of a track for it to prompt a further object. */
     private static final double LEAST_LEFT = 1;
 
-    /** Support below which the shot does not agree on an object. */
-    private static final double LEAST_SUPPORT = 0.05;
-
     /** Mean objectness below which a prompt or an object is smoke, a shadow or a reflection. */
     private static final double LEAST_OBJECTNESS = 0.3;
 
@@ -57,18 +54,15 @@ final class ShotTracker {
         keys.add(frames - 1);
     }
 
-    /** @param score of each of its masks */
-    record Found(TrackedObject object, double score) {}
-
     /** The first and the last frame are among them. */
     NavigableSet<Integer> keyFrames() {
         return keys;
     }
 
     /** The objects that the tracks of the shot prompt. */
-    List<Found> process() {
+    List<TrackedObject> process() {
         shot.tracks().forEach(track -> prompts.add(PromptTrack.of(track, keys)));
-        List<Found> found = new ArrayList<>();
+        List<TrackedObject> found = new ArrayList<>();
         while (true) {
             prompts.removeIf(prompt -> prompt.left() < LEAST_LEFT);
             if (prompts.isEmpty()) {
@@ -76,14 +70,16 @@ final class ShotTracker {
             }
             prompts.sort(Comparator.comparingDouble(PromptTrack::weight).reversed());
             PromptTrack prompt = prompts.get(0);
-            List<TrackedObject> others = found.stream().map(Found::object).toList();
-            Optional<SeedChoice.Seed> seed = seed(prompt, others);
+            boolean isBest = found.isEmpty();
+            Optional<SamMask> seed = hasObjectness(prompt::at)
+                    ? new SeedChoice(segmenter, crops).process(prompt, frame -> Rle.union(masks(frame)), found)
+                    : Optional.empty();
             if (seed.isEmpty()) {
                 prompts.remove(0);
                 continue;
             }
-            TrackedObject object = new TrackedObject(prompt, seed.get().predicted());
-            SamMask first = object.seed();
+            SamMask first = seed.get();
+            TrackedObject object = new TrackedObject(prompt, first);
             if (!crops.showsWell(first.crop(), first.mask().box())) {
                 // The crop was chosen for the prompt, which may be a small piece of the object.
                 object.add(follower(object).find(first.frame(), Optional.empty()));
@@ -92,30 +88,21 @@ final class ShotTracker {
             Concurrently.run(
                     () -> follow(object, keys.tailSet(first.frame(), false)),
                     () -> follow(object, keys.headSet(first.frame(), false).descendingSet()));
-            if (!object.isPartOf(others)
+            if (!object.isPartOf(found)
                     && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
-                found.add(new Found(object, score(object)));
+                found.add(new TrackedObject(prompt, first, object.masks(), score(object)));
             }
             prompts.replaceAll(one -> one.without(object));
             // A prompt that is nearly as it was would give the same object again.
             if (prompts.get(0).left() > 0.9 * prompt.left()) {
                 prompts.remove(0);
             }
-            if (others.isEmpty()) {
+            if (isBest) {
                 // The best object has had a close look. The others share the encoder's work.
                 keys.forEach(frame ->
                         crops.share(frame, masks(frame).stream().map(Rle::box).toList()));
             }
         }
-    }
-
-    private Optional<SeedChoice.Seed> seed(PromptTrack prompt, List<TrackedObject> others) {
-        if (!hasObjectness(prompt::at)) {
-            return Optional.empty();
-        }
-        return new SeedChoice(segmenter, crops)
-                .process(prompt, frame -> Rle.union(masks(frame)), others)
-                .filter(seed -> seed.support() >= LEAST_SUPPORT);
     }
 
     private boolean hasObjectness(IntFunction<Optional<Rle>> masks) {

@@ -55,26 +55,26 @@ final class Span {
     }
 
     /** Two frames between which an object has no mask. */
-    private record Gap(ShotTracker.Found found, int from, int to, double gain) {}
+    private record Gap(TrackedObject object, int from, int to, double gain) {}
 
     /**
      * Has objects segmented where that gains most.
      *
      * @return the number of masks, at most as many as allowed
      */
-    int fill(List<ShotTracker.Found> objects, ShotTracker tracker, int allowed) {
+    int fill(List<TrackedObject> objects, ShotTracker tracker, int allowed) {
         List<Gap> gaps = new ArrayList<>();
-        objects.forEach(found -> gap(found, first, last).ifPresent(gaps::add));
+        objects.forEach(object -> gap(object, first, last).ifPresent(gaps::add));
         int added = 0;
         for (; added < allowed && !gaps.isEmpty(); added++) {
             gaps.sort(Comparator.comparingDouble(
-                    (Gap gap) -> -gap.gain() * Math.pow(gap.found().score(), RANK)));
+                    (Gap gap) -> -gap.gain() * Math.pow(gap.object().score(), RANK)));
             Gap gap = gaps.remove(0);
             int middle = (gap.from() + gap.to()) / 2;
-            TrackedObject object = gap.found().object();
+            TrackedObject object = gap.object();
             tracker.segmentBetween(object, middle, ends(object, gap.from(), gap.to()));
-            gap(gap.found(), gap.from(), middle).ifPresent(gaps::add);
-            gap(gap.found(), middle, gap.to()).ifPresent(gaps::add);
+            gap(object, gap.from(), middle).ifPresent(gaps::add);
+            gap(object, middle, gap.to()).ifPresent(gaps::add);
         }
         return added;
     }
@@ -83,8 +83,8 @@ final class Span {
         return Stream.concat(object.at(from).stream(), object.at(to).stream()).toList();
     }
 
-    private Optional<Gap> gap(ShotTracker.Found found, int from, int to) {
-        List<SamMask> ends = ends(found.object(), from, to);
+    private Optional<Gap> gap(TrackedObject object, int from, int to) {
+        List<SamMask> ends = ends(object, from, to);
         if (to - from < 2 || ends.isEmpty()) {
             return Optional.empty();
         }
@@ -93,7 +93,7 @@ final class Span {
                 ? 0
                 : warp(ends.get(0), middle).mask().iou(warp(ends.get(1), middle).mask());
         double gain = (to - from - 1) * (1 - agreement);
-        return gain < LEAST_GAIN ? Optional.empty() : Optional.of(new Gap(found, from, to, gain));
+        return gain < LEAST_GAIN ? Optional.empty() : Optional.of(new Gap(object, from, to, gain));
     }
 
     /** The evidence of an object in a frame: its mask there, or else the next one at each side, and its track. */
@@ -114,7 +114,7 @@ final class Span {
     }
 
     private WarpedMask warp(SamMask predicted, int frame) {
-        return new WarpedMask(
+        return WarpedMask.of(
                 predicted, correspondence(frame, predicted.frame()), 1f / (1 + Math.abs(frame - predicted.frame())));
     }
 

@@ -12,10 +12,11 @@ import java.util.stream.DoubleStream;
  * An object that SAM follows through a shot. Thread-safe.
  *
  * @param seed the mask that says which object it is
+ * @param score of each of its masks; 0 while it is followed
  */
-record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, SamMask> masks) {
+record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, SamMask> masks, double score) {
     TrackedObject(PromptTrack prompt, SamMask seed) {
-        this(prompt, seed, new ConcurrentSkipListMap<>(Map.of(seed.frame(), seed)));
+        this(prompt, seed, new ConcurrentSkipListMap<>(Map.of(seed.frame(), seed)), 0);
     }
 
     /** Takes an answer, also one that does not see the object. */

@@ -37,7 +37,7 @@ class RealSamTest {
                 .fetch("facebook/sam2.1-hiera-tiny", "main", List.of("config.json", "model.safetensors"), Progress.NONE)
                 .file("model.safetensors");
         try (Sam sam =
-                new Sam(new Engines(0).load(Engines.PYTORCH).newBaseManager(Device.cpu()), weights, Pass::fastest)) {
+                Sam.load(new Engines(0).load(Engines.PYTORCH).newBaseManager(Device.cpu()), weights, Pass::fastest)) {
             ImageEmbedding picture = sam.see(PICTURES.of(List.of(image), SIDE, SIDE));
             Proposal bear = surest(
                     sam.propose(picture, Prompt.point(280f * SIDE / image.width(), 306f * SIDE / image.height())));

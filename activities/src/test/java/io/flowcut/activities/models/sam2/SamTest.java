@@ -12,6 +12,7 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.sam2.Sam.Memory;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URISyntaxException;
@@ -51,7 +52,7 @@ class SamTest {
     }
 
     private static Sam load(Path weights) {
-        return new Sam(
+        return Sam.load(
                 new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu()),
                 weights,
                 scope -> new Pass(scope, DataType.FLOAT32));

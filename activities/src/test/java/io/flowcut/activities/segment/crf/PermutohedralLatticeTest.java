@@ -146,7 +146,7 @@ class PermutohedralLatticeTest {
         PermutohedralLattice lattice = new PermutohedralLattice(limits(5), deviations(5, 4));
         int[] first = features(new Random(1), 5, 900);
         lattice.build(points(first, 900), 900);
-        int[] slots = lattice.slots(900);
+        int[] slots = Arrays.copyOf(lattice.slots, 900 * 6);
         float[] input = new float[900];
         for (int i = 0; i < input.length; i++) {
             input[i] = i;
@@ -156,7 +156,7 @@ class PermutohedralLatticeTest {
         lattice.build(points(features(new Random(2), 5, 2500), 2500), 2500);
         lattice.build(points(first, 900), 900);
 
-        assertThat(lattice.slots(900)).isEqualTo(slots);
+        assertThat(Arrays.copyOf(lattice.slots, 900 * 6)).isEqualTo(slots);
         assertThat(filter(lattice, input, 1)).isEqualTo(values);
     }
 

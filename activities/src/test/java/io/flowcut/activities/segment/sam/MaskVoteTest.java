@@ -24,7 +24,7 @@ class MaskVoteTest {
     }
 
     private static MaskVote.Claim claim(Rle outline, Correspondence way, Optional<Rle> track) {
-        return new MaskVote.Claim(List.of(new WarpedMask(Rectangles.drawn(0, outline), way, 1)), track);
+        return new MaskVote.Claim(List.of(WarpedMask.of(Rectangles.drawn(0, outline), way, 1)), track);
     }
 
     private static List<Rle> vote(MaskVote.Claim... claims) {

@@ -55,7 +55,7 @@ public final class SamSizes {
                             List.of("config.json", "model.safetensors"),
                             Progress.NONE)
                     .file("model.safetensors");
-            try (Sam sam = new Sam(
+            try (Sam sam = Sam.load(
                     new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu()), weights, Pass::fastest)) {
                 long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
                 double iou = CLIPS.stream()

@@ -1,4 +1,4 @@
-package io.flowcut.activities.segment.crf;
+package io.flowcut.activities.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,14 +10,13 @@ import io.flowcut.activities.objects.FrameObjectsCodec;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.FakeVideo;
-import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CrfStepTest {
+class CrfSegmenterTest {
     private static final FrameRange CHUNK = new FrameRange(4, 8);
 
     /** Frame t has as many masks as the chunk's frames before it; "refined" ones have a hundredth of the frame's index as score. */
@@ -29,16 +28,14 @@ class CrfStepTest {
         for (int i = 0; i < CHUNK.size(); i++) {
             tokenMasks.add(ProposalCodec.encode(1, 1, Collections.nCopies(i, mask)));
         }
-        CrfStep step = new CrfStep(
+        MaskStep.Masks refining = CrfSegmenter.masks(
                 video.info(),
-                CrfConfig.DEFAULT,
-                video.open(),
-                StepRecords.open(tokenMasks),
                 (picture, coarse) -> coarse.stream()
                         .map(one -> new FrameObject(
                                 Rle.encode(new BinaryMask(2, 2, new byte[] {1, 0, 0, 0})),
                                 FakeVideo.index(picture) / 100.0))
                         .toList());
+        MaskStep step = new MaskStep(video.open(), StepRecords.open(tokenMasks), 0, refining);
         List<byte[]> records = StepRecords.of(step, CHUNK);
         for (int i = 0; i < CHUNK.size(); i++) {
             FrameObjects masks = new FrameObjectsCodec().decode(records.get(i));
