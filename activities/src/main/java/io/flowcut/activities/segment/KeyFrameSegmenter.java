@@ -4,25 +4,36 @@ import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.BoxSegmenter;
+import io.flowcut.activities.segment.sam.BoxSegmenter.Boxed;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.OutlineConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM.
+ * Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM. They may overlap: tracking decides.
  *
  * @param found the model that {@code sam} names
  */
@@ -31,6 +42,15 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
     /** The score of a box that a person gave; a carried one has less. */
     public static final double GIVEN_BOX = 0.9;
 
+    /** To be raised whenever the same detections and frames give other masks or embeddings. */
+    private static final int VERSION = 1;
+
+    /** Share of a box by which its mask may reach beyond it: of a detection, and of a prompt that was carried from another frame. */
+    private static final double DETECTED_MARGIN = 0.05;
+
+    private static final double CARRIED_MARGIN = 0.15;
+
+    private static final KeyFrameCodec CODEC = new KeyFrameCodec();
     private static final String DEFAULT_SAM = "sam2.1-hiera-tiny";
 
     /** A SAM is looked for at its first use, since flowcut plan describes steps whose models are not there yet. */
@@ -65,7 +85,11 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
 
     @Override
     public StepKey key(Proposals proposals, FrameRange chunk) {
-        return DetectionMasksStep.key(proposals.objects().apply(chunk), identity());
+        String detections = proposals.objects().apply(chunk).hex();
+        return StepKey.of(Plan.Step.CRF.label(), VERSION)
+                .input("key frames")
+                .input(detections)
+                .input(identity());
     }
 
     @Override
@@ -78,7 +102,65 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
                 Records.open(host.store(), proposals.objects().apply(chunk)),
                 // The image, a tile of it, and SAM's input and embedding.
                 6L * worked.width() * worked.height() + (32 << 20),
-                new DetectionMasksStep(keys.video(), tiles, sam.map(name -> new BoxSegmenter(runtime, name))));
+                new Detections(keys.video(), tiles, sam.map(name -> new BoxSegmenter(runtime, name))));
         return host.runner().run(key(proposals, chunk), chunk, segmenting, host.store(), progress);
+    }
+
+    /** @param sam empty where the detections have masks; closed with this */
+    private record Detections(VideoInfo video, int tiles, Optional<BoxSegmenter> sam) implements MaskStep.Masks {
+        @Override
+        public Supplier<byte[]> prepare(int frame, byte[] detections, Supplier<RgbImage> decoding) {
+            // There are none unless it is a key frame.
+            Optional<FrameObjects> found = CODEC.decode(detections);
+            Optional<RgbImage> image =
+                    found.filter(some -> !some.objects().isEmpty()).map(some -> decoding.get());
+            return () -> CODEC.encode(found.map(some -> {
+                List<FrameObject> objects =
+                        image.map(seen -> describe(seen, some.objects())).orElse(List.of());
+                return new FrameObjects(frame, video.width(), video.height(), objects, some.partial());
+            }));
+        }
+
+        private List<FrameObject> describe(RgbImage image, List<FrameObject> found) {
+            List<FrameObject> described = new ArrayList<>();
+            Iterator<Rle> masks = masksOfBoxes(image, found).iterator();
+            for (FrameObject object : found) {
+                Rle mask = object.boxOnly() ? masks.next() : object.mask();
+                if (mask.area() > 0) {
+                    described.add(new FrameObject(mask, object.score())
+                            .with(object.identity(), object.category(), Appearance.of(image, BoxedMask.of(mask)))
+                            .resized(video.width(), video.height()));
+                }
+            }
+            return described;
+        }
+
+        /** SAM sees each detection in the smallest tile that has it. */
+        private List<Rle> masksOfBoxes(RgbImage image, List<FrameObject> objects) {
+            List<Boxed> boxes = objects.stream()
+                    .filter(FrameObject::boxOnly)
+                    .map(Detections::boxed)
+                    .toList();
+            if (boxes.isEmpty()) {
+                return List.of();
+            }
+            return objects.get(0).identity() == null
+                    ? sam.orElseThrow().ofDetections(image, boxes, new Tiles(image, tiles)::viewOf)
+                    : sam.orElseThrow().ofObjects(image, boxes);
+        }
+
+        /** Only prompts have identities here. The mask of a box that a person gave stays inside it. */
+        private static Boxed boxed(FrameObject object) {
+            Box box = object.mask().box();
+            if (object.identity() == null) {
+                return new Boxed(box, box.grown(DETECTED_MARGIN));
+            }
+            return new Boxed(box, object.score() < GIVEN_BOX ? box.grown(CARRIED_MARGIN) : box);
+        }
+
+        @Override
+        public void close() {
+            sam.ifPresent(BoxSegmenter::close);
+        }
     }
 }

@@ -116,7 +116,7 @@ record Framing(RgbImage image, ImageSize size, Box part, boolean antialias) {
         int columns = logits.length(1);
         double across = (double) size.width() / columns;
         double down = (double) size.height() / rows;
-        return BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), cell -> logits.values()[cell] > 0)
+        return BinaryMask.where(columns, rows, cell -> logits.values()[cell] > 0)
                 .box()
                 .map(cells -> cells.grown(1, 1))
                 .map(cells -> new Rectangle2D.Double(

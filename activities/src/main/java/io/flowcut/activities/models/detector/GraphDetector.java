@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,8 +73,10 @@ public final class GraphDetector implements Detector {
 
     /** The architecture of detectors that come from this place, and are a graph once they are added. */
     public static Architecture<GraphDetector> architecture(Architecture.Hub hub) {
+        Function<Architecture.Trial<GraphDetector>, Finding> trial =
+                one -> one.model().run("an image", GraphDetector::trial);
         return new Architecture<>(
-                ModelCard.Kind.DETECTOR, hub, GraphDetector::new, GraphDetector::trial, ModelRuntime.ONE_CALL_A_CORE);
+                ModelCard.Kind.DETECTOR, hub, GraphDetector::new, trial, ModelRuntime.ONE_CALL_A_CORE);
     }
 
     private static OnnxSignature signature(ModelFolder folder, Placement placement) {
@@ -87,11 +90,7 @@ public final class GraphDetector implements Detector {
     }
 
     /** No drawn image shows every detector one of its classes, so this can only see that the outputs fit the layout and the card. */
-    private static Finding trial(Architecture.Trial<GraphDetector> trial) {
-        return trial.model().run("an image", GraphDetector::tryOut);
-    }
-
-    private Finding tryOut() {
+    private Finding trial() {
         try {
             objects(List.of(new Texture(640, 360).part(0, 0, 640, 360, false)));
         } catch (Layout.Mismatch e) {

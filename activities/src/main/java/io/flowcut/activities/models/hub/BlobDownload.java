@@ -55,7 +55,7 @@ record BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress
                 waitForOthers(channel);
                 if (!Files.isRegularFile(blob)) {
                     Files.createDirectories(blob.getParent());
-                    checkSpace(blob.getParent());
+                    checkSpace(blob);
                     load();
                     check();
                     Files.move(partial(), blob, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -85,12 +85,12 @@ record BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress
     }
 
     /** Better now than after an hour. Some file systems say nothing of their space, or 0. */
-    private void checkSpace(Path folder) throws IOException {
+    private void checkSpace(Path blob) throws IOException {
         long needed = file.size() - size();
-        long free = Files.getFileStore(folder).getUsableSpace();
+        long free = Files.getFileStore(blob.getParent()).getUsableSpace();
         if (free > 0 && needed > free) {
             String cause = "no space left on the disk: " + file.name() + " needs " + needed / MEGABYTE + " MB more in "
-                    + folder + ", and " + free / MEGABYTE + " MB are free";
+                    + blob.getParent() + ", and " + free / MEGABYTE + " MB are free";
             throw HubFailure.storage(file.model(), cause, null);
         }
     }

@@ -25,7 +25,6 @@ public final class Devices {
     private final String setting;
     private final Supplier<Cuda> cuda;
     private final Function<String, Optional<String>> engineObstacles;
-    private final Map<String, ComputeDevice> chosen = new ConcurrentHashMap<>();
 
     /**
      * @param key key of the setting, for messages
@@ -66,18 +65,14 @@ public final class Devices {
         }
     }
 
-    /** @throws FlowCutException of type Config when it cannot use the GPU that is asked for */
-    public ComputeDevice of(String engine) {
-        return chosen.computeIfAbsent(engine, this::choose);
-    }
-
     /** Why an engine cannot use this machine's GPU, and what to install; empty when it can, or when there is none. */
     public Optional<String> obstacle(String engine) {
         Cuda found = cuda.get();
         return found.gpus() == 0 ? found.obstacle() : engineObstacles.apply(engine);
     }
 
-    private ComputeDevice choose(String engine) {
+    /** @throws FlowCutException of type Config when it cannot use the GPU that is asked for */
+    public ComputeDevice of(String engine) {
         if (setting.equals("cpu")) {
             return ComputeDevice.CPU;
         }

@@ -2,7 +2,6 @@ package io.flowcut.activities.models.sam2;
 
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.workflows.video.Box;
 
 /**
  * What may have been meant. Where that is open, the three proposals for one question are a whole, a part, and a part of the part, in no
@@ -21,7 +20,6 @@ public record Proposal(float[] logits, float score, float presence, float[] poin
 
     /** The pixels whose logits are above a threshold, at the size of the logits. With 0, that is the object. */
     public Rle above(float threshold) {
-        Box all = new Box(0, 0, side(), side());
-        return Rle.encode(BinaryMask.where(all.width(), all.height(), all, pixel -> logits[pixel] > threshold));
+        return Rle.encode(BinaryMask.where(side(), side(), pixel -> logits[pixel] > threshold));
     }
 }

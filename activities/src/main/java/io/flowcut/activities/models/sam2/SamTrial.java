@@ -8,7 +8,6 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +42,6 @@ final class SamTrial {
     private static BinaryMask disc(int side) {
         double centre = (side - 1) / 2.0;
         IntPredicate inside = i -> Math.hypot(i % side - centre, Math.floorDiv(i, side) - centre) < side / 5.0;
-        return BinaryMask.where(side, side, new Box(0, 0, side, side), inside);
+        return BinaryMask.where(side, side, inside);
     }
 }

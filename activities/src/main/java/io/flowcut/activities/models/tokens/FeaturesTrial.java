@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.tokens;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
@@ -10,7 +11,6 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.objects.Embedding;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,10 +61,9 @@ public final class FeaturesTrial {
                     + "; whether images go in as in its training cannot be tried";
             return new Finding(true, text, Optional.empty(), found.far() > ALIKE);
         }
-        Map<Normalisation, Double> contrasts = new EnumMap<>(Normalisation.class);
-        for (Normalisation other : Normalisation.besides(input)) {
-            contrasts.put(other, likeness(trial, other.of(input)).contrast());
-        }
+        Map<Normalisation, Double> contrasts = Maps.toMap(
+                Normalisation.besides(input),
+                other -> likeness(trial, other.of(input)).contrast());
         Map.Entry<Normalisation, Double> best = Collections.max(contrasts.entrySet(), Map.Entry.comparingByValue());
         String alike = "neighbouring tokens are hardly more alike than distant ones: cosines of " + cosines;
         return best.getValue() >= 2 * LEAST_CONTRAST

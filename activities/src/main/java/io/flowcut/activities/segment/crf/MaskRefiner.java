@@ -76,21 +76,17 @@ public final class MaskRefiner {
             }
         }
         if (config.enabled() && !candidates.isEmpty()) {
-            candidates = refine(frame.resized(size.width(), size.height()), candidates, likely);
+            List<RefinedMask> results = crf.process(frame.resized(size.width(), size.height()), likely);
+            List<Candidate> refined = new ArrayList<>();
+            for (int i = 0; i < results.size(); i++) {
+                if (results.get(i).agreement() >= config.minIou()) {
+                    refined.add(new Candidate(
+                            candidates.get(i).source(), results.get(i).probability()));
+                }
+            }
+            candidates = refined;
         }
         return assign(frame, size, candidates);
-    }
-
-    private List<Candidate> refine(RgbImage image, List<Candidate> candidates, List<BinaryMask> likely) {
-        List<RefinedMask> results = crf.process(image, likely);
-        List<Candidate> refined = new ArrayList<>(candidates.size());
-        for (int i = 0; i < results.size(); i++) {
-            RefinedMask result = results.get(i);
-            if (result.agreement() >= config.minIou()) {
-                refined.add(new Candidate(candidates.get(i).source(), result.probability()));
-            }
-        }
-        return refined;
     }
 
     /** Gives each pixel of the frame to one mask; works on one mask at a time, since frames may be large. */

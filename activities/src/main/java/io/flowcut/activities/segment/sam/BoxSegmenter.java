@@ -118,7 +118,7 @@ public final class BoxSegmenter implements AutoCloseable {
 
     private static Rle mask(Logits logits, IntPredicate has, RgbImage image) {
         Box box = logits.box();
-        BinaryMask inside = BinaryMask.where(box.width(), box.height(), new Box(0, 0, box.width(), box.height()), has);
+        BinaryMask inside = BinaryMask.where(box.width(), box.height(), has);
         Specks.remove(inside);
         Specks.forPinholes(inside, pixel -> inside.pixels()[pixel] = 1);
         return new BoxedMask(box, inside).inFrame(image.width(), image.height());
