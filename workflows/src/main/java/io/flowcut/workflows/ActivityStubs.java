@@ -7,24 +7,18 @@ import io.temporal.workflow.Workflow;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
-/**
- * Activities as a workflow calls them. Every call says what it does, and Temporal's UI shows that beside the activity's type.
- *
- * @param <T> their interface
- */
+/** Activities of the interface {@code T} as a workflow calls them. Every call says what it does, and Temporal's UI shows that beside the activity's type. */
 public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
     /** Activities that may take hours, and are retried as {@link RetryPolicy#STANDARD} says. */
     public static <T> ActivityStubs<T> on(String queue, Class<T> type, int heartbeatSeconds, Duration longest) {
-        return new ActivityStubs<>(
-                type,
-                ActivityOptions.newBuilder()
-                        .setTaskQueue(queue)
-                        .setStartToCloseTimeout(longest)
-                        .setHeartbeatTimeout(Duration.ofSeconds(heartbeatSeconds))
-                        .setRetryOptions(RetryPolicy.STANDARD)
-                        // A cancelled activity leaves the store tidy first, and a leg of a training keeps a checkpoint.
-                        .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED)
-                        .build());
+        ActivityOptions.Builder options = ActivityOptions.newBuilder()
+                .setTaskQueue(queue)
+                .setStartToCloseTimeout(longest)
+                .setHeartbeatTimeout(Duration.ofSeconds(heartbeatSeconds))
+                .setRetryOptions(RetryPolicy.STANDARD)
+                // A cancelled activity leaves the store tidy first, and a leg of a training keeps a checkpoint.
+                .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED);
+        return new ActivityStubs<>(type, options.build());
     }
 
     /** The same with the time that every step of labelling may take. */

@@ -168,20 +168,14 @@ public abstract class StagedWorkflow {
             lines.add("Progress: " + Markdown.share(now.done(), now.total(), now.unit()));
         }
         if (state.equals(RUNNING) && (now.total() == 0 || now.done() < now.total())) {
-            lines.add("Time left: "
-                    + timeLeft(progress(now.done(), now.total(), 0, 0, 0).etaSeconds()));
+            double seconds = progress(now.done(), now.total(), 0, 0, 0).etaSeconds();
+            // A workflow's clock stands still between its events, so the estimate says when it was made.
+            Instant made = Instant.ofEpochMilli(Workflow.currentTimeMillis()).truncatedTo(ChronoUnit.SECONDS);
+            String left = seconds < 0 ? "not known yet" : "about " + Markdown.duration(seconds) + ", as of " + made;
+            lines.add("Time left: " + left);
         }
         lines.addAll(now.facts());
         Workflow.setCurrentDetails(now.title() + "\n\n- " + String.join("\n- ", lines));
-    }
-
-    /** A workflow's clock stands still between its events, so the estimate says when it was made. */
-    private static String timeLeft(double seconds) {
-        if (seconds < 0) {
-            return "not known yet";
-        }
-        Instant now = Instant.ofEpochMilli(Workflow.currentTimeMillis()).truncatedTo(ChronoUnit.SECONDS);
-        return "about " + Markdown.duration(seconds) + ", as of " + now;
     }
 
     private String state() {

@@ -41,13 +41,13 @@ public final class AssemblyWorkflowImpl extends StagedWorkflow implements Assemb
                 break;
             }
             String summary = "Select the segments of " + Markdown.code(labels);
-            inWork.add(
-                    Async.function(activities.to(summary)::selectSegments, new SelectRequest(labels, request.config()))
-                            .thenApply(selection -> {
-                                selected++;
-                                show();
-                                return selection;
-                            }));
+            SelectRequest select = new SelectRequest(labels, request.config());
+            Promise<SegmentSelection> selecting = Async.function(activities.to(summary)::selectSegments, select);
+            inWork.add(selecting.thenApply(selection -> {
+                selected++;
+                show();
+                return selection;
+            }));
         }
         List<SegmentSelection> selections = inWork.stream().map(Promise::get).toList();
         stage("write");

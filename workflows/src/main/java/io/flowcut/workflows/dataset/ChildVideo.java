@@ -114,15 +114,11 @@ final class ChildVideo {
     /** Starts its workflow; returns false when a running one has its id. */
     private boolean startChild(DatasetRequest request) {
         ends.remove(names.videoId());
+        Optional<String> dataset = Optional.of(request.name());
+        Optional<String> parent = Optional.of(Workflow.getInfo().getWorkflowId());
+        boolean attributes = request.searchAttributes();
         VideoRequest labelling = new VideoRequest(
-                entry.video(),
-                request.config(),
-                Optional.of(request.name()),
-                request.searchAttributes(),
-                Optional.empty(),
-                0,
-                Optional.of(Workflow.getInfo().getWorkflowId()),
-                owner);
+                entry.video(), request.config(), dataset, attributes, Optional.empty(), 0, parent, owner);
         String source = entry.video().uri();
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
                 .setWorkflowId(names.workflowId())
@@ -170,9 +166,8 @@ final class ChildVideo {
     /** Reports for a video that cannot do so itself, unless it has. */
     private void fail(FailureCause cause) {
         if (end().isEmpty()) {
-            ends.put(
-                    names.videoId(),
-                    VideoEnd.failed(names.videoId(), cause, GpuUse.NONE).of(owner));
+            VideoEnd end = VideoEnd.failed(names.videoId(), cause, GpuUse.NONE);
+            ends.put(names.videoId(), end.of(owner));
         }
     }
 

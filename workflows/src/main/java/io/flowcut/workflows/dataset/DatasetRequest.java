@@ -46,15 +46,8 @@ public record DatasetRequest(
                 name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos);
     }
 
-    public DatasetRequest resumingFrom(DatasetCheckpoint checkpoint, boolean newerOutcomes) {
-        return new DatasetRequest(
-                name,
-                manifest,
-                videos,
-                config,
-                output,
-                searchAttributes,
-                Optional.of(checkpoint),
-                newerVideos || newerOutcomes);
+    public DatasetRequest resumingFrom(DatasetCheckpoint state, boolean newerOutcomes) {
+        boolean newer = newerVideos || newerOutcomes;
+        return new DatasetRequest(name, manifest, videos, config, output, searchAttributes, Optional.of(state), newer);
     }
 }

@@ -50,7 +50,9 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
     /** Videos in work that the current details name. */
     private static final int MOST_SHOWN = 10;
 
-    private final Map<String, VideoEnd> ends = new HashMap<>();
+    /** What videos have reported, by their ids. */
+    final Map<String, VideoEnd> ends = new HashMap<>();
+
     private final Deque<FailedVideo> latestFailures = new ArrayDeque<>();
     private final Deque<PlacedVideo> page = new ArrayDeque<>();
     private Optional<VideoWindow> window = Optional.empty();
@@ -93,7 +95,17 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
         request.resumeFrom().ifPresent(this::restore);
         if (left > 0) {
             enter(retryOf.isPresent() ? "retry" : "videos");
-            record(labelVideos(request, activities), activities);
+            if (pages.isEmpty()) {
+                pages = Optional.of(index(request, activities));
+            }
+            window = Optional.of(new VideoWindow(request, this));
+            List<VideoOutcome> labelled = window.get().run(carried, left);
+            for (int first = 0; first < labelled.size(); first += RECORDED_AT_A_TIME) {
+                List<VideoOutcome> some =
+                        labelled.subList(first, Math.min(first + RECORDED_AT_A_TIME, labelled.size()));
+                awaitRunning();
+                record("Record the outcomes of " + Markdown.count(some.size(), "video"), some, activities);
+            }
         }
         // A pause is not carried over: what comes next starts when it is over, and the videos in work know that it is.
         do {
@@ -112,9 +124,7 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
 
         stage("assemble");
         if (outcomes.isEmpty()) {
-            outcomes = Optional.of(activities
-                    .to("Record that there is no video")
-                    .recordOutcomes(new OutcomesRequest(Optional.empty(), List.of())));
+            record("Record that there is no video", List.of(), activities);
         }
         if (request.config().classes().clusters() > 0) {
             outcomes = Optional.of(onCpu(ClassActivities.class, request)
@@ -126,22 +136,13 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
                 .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
     }
 
-    /** Labels as many videos as the history of this run holds. */
-    private List<VideoOutcome> labelVideos(DatasetRequest request, ActivityStubs<DatasetActivities> activities) {
-        if (pages.isEmpty()) {
-            pages = Optional.of(index(request, activities));
-        }
-        int pageSize = Math.min(request.config().dataset().pageSize(), LARGEST_PAGE);
-        window = Optional.of(new VideoWindow(request, this, outcome -> note(outcome, request), ends));
-        return window.get().run(carried, left, waiting -> take(Math.min(pageSize, waiting), activities));
-    }
-
-    /** The next video of this pass. When the page is used up, one of so many videos is read from the store. */
-    private PlacedVideo take(int count, ActivityStubs<DatasetActivities> activities) {
+    /** The next of so many videos that wait in this pass. When the page is used up, another one is read from the store. */
+    PlacedVideo take(DatasetRequest request, int waiting) {
         if (page.isEmpty()) {
-            String summary = "Read the next " + Markdown.count(count, "video") + " of the list";
-            page.addAll(
-                    activities.to(summary).readVideos(new VideosRequest(pages.orElseThrow(), retryOf, next, count)));
+            int count = Math.min(Math.min(request.config().dataset().pageSize(), LARGEST_PAGE), waiting);
+            page.addAll(onCpu(DatasetActivities.class, request)
+                    .to("Read the next " + Markdown.count(count, "video") + " of the list")
+                    .readVideos(new VideosRequest(pages.orElseThrow(), retryOf, next, count)));
         }
         next = page.element().position() + 1;
         return page.remove();
@@ -152,14 +153,15 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
                 .to("Index the list of " + Markdown.count(request.videos(), "video"))
                 .indexManifest(request.manifest());
         if (index.videos() < request.videos()) {
-            throw ErrorType.toFailure(FlowCutException.badInput(
-                    request.manifest().uri(),
-                    "has no line " + (index.videos() + 1) + ", though it should have " + request.videos()));
+            String cause = "has no line " + (index.videos() + 1) + ", though it should have " + request.videos();
+            throw ErrorType.toFailure(
+                    FlowCutException.badInput(request.manifest().uri(), cause));
         }
         return index.pages();
     }
 
-    private void note(VideoOutcome outcome, DatasetRequest request) {
+    /** Counts an outcome as soon as it is known, and fails the workflow when too many videos have failed. */
+    void note(VideoOutcome outcome, DatasetRequest request) {
         left--;
         if (outcome.result().isPresent()) {
             VideoResult video = outcome.result().get();
@@ -184,14 +186,8 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
         }
     }
 
-    private void record(List<VideoOutcome> labelled, ActivityStubs<DatasetActivities> activities) {
-        for (int first = 0; first < labelled.size(); first += RECORDED_AT_A_TIME) {
-            int end = Math.min(first + RECORDED_AT_A_TIME, labelled.size());
-            awaitRunning();
-            outcomes = Optional.of(activities
-                    .to("Record the outcomes of " + Markdown.count(end - first, "video"))
-                    .recordOutcomes(new OutcomesRequest(outcomes, labelled.subList(first, end))));
-        }
+    private void record(String summary, List<VideoOutcome> more, ActivityStubs<DatasetActivities> activities) {
+        outcomes = Optional.of(activities.to(summary).recordOutcomes(new OutcomesRequest(outcomes, more)));
     }
 
     private DatasetCheckpoint checkpoint() {

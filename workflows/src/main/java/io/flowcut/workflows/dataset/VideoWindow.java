@@ -2,7 +2,6 @@ package io.flowcut.workflows.dataset;
 
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.slf4j.Logger;
 
 /**
@@ -64,9 +62,7 @@ final class VideoWindow {
     private static final Logger LOG = Workflow.getLogger(VideoWindow.class);
 
     private final DatasetRequest request;
-    private final StagedWorkflow workflow;
-    private final Consumer<VideoOutcome> onOutcome;
-    private final Map<String, VideoEnd> ends;
+    private final Labelling workflow;
 
     /** Whether this run was begun by a release that adopted any video under the id that it needed. */
     private final boolean adopts =
@@ -81,19 +77,9 @@ final class VideoWindow {
     private boolean full;
     private boolean closed;
 
-    /**
-     * @param onOutcome told of every outcome at once; a {@link TemporalFailure} from it ends the window
-     * @param ends what videos have reported, by their ids
-     */
-    VideoWindow(
-            DatasetRequest request,
-            StagedWorkflow workflow,
-            Consumer<VideoOutcome> onOutcome,
-            Map<String, VideoEnd> ends) {
+    VideoWindow(DatasetRequest request, Labelling workflow) {
         this.request = request;
         this.workflow = workflow;
-        this.onOutcome = onOutcome;
-        this.ends = ends;
     }
 
     List<RunningVideo> running() {
@@ -113,18 +99,17 @@ final class VideoWindow {
      *
      * @param before videos that earlier runs began
      * @param left videos that the pass has not finished, these included
-     * @param take gives the next video, and is told how many wait; it may wait for an activity
      * @return outcomes in manifest order
      */
-    List<VideoOutcome> run(List<CarriedVideo> before, int left, IntFunction<PlacedVideo> take) {
+    List<VideoOutcome> run(List<CarriedVideo> before, int left) {
         CancellationScope work = Workflow.newCancellationScope(() -> guard(() -> {
             begin(this::passOnPauses);
             begin(this::watch);
             for (CarriedVideo carried : before) {
-                carried.end().ifPresent(end -> ends.put(end.videoId(), end));
+                carried.end().ifPresent(end -> workflow.ends.put(end.videoId(), end));
                 begin(carried.entry(), /* started= */ true);
             }
-            beginOthers(left - before.size(), take);
+            beginOthers(left - before.size());
             Workflow.await(() -> failure.isPresent() || inWork.isEmpty() || isFull());
             full = !inWork.isEmpty();
             Workflow.await(() -> failure.isPresent() || exports == 0);
@@ -158,14 +143,14 @@ final class VideoWindow {
                         .allMatch(video -> video.end().isPresent() || (video.started && !mustBeTold(video))));
     }
 
-    private void beginOthers(int count, IntFunction<PlacedVideo> take) {
+    private void beginOthers(int count) {
         int most = Math.min(request.config().dataset().parallelism(), MOST_IN_WORK);
         for (int waiting = count; waiting > 0; waiting--) {
             Workflow.await(() -> failure.isPresent() || isFull() || (!workflow.paused() && inWork.size() < most));
             if (failure.isPresent() || isFull()) {
                 return;
             }
-            PlacedVideo video = take.apply(waiting);
+            PlacedVideo video = workflow.take(request, waiting);
             // Reading the next page may have taken time.
             Workflow.await(() -> failure.isPresent() || !workflow.paused());
             begin(video, /* started= */ false);
@@ -173,7 +158,7 @@ final class VideoWindow {
     }
 
     private void begin(PlacedVideo entry, boolean started) {
-        ChildVideo video = new ChildVideo(entry, ends);
+        ChildVideo video = new ChildVideo(entry, workflow.ends);
         video.started = started;
         inWork.put(entry.position(), video);
         workflow.show();
@@ -213,7 +198,7 @@ final class VideoWindow {
             if (failed == null || attempt == MOST_ATTEMPTS || !mayRecover(end, failed)) {
                 inWork.remove(outcome.position());
                 outcomes.put(outcome.position(), outcome);
-                onOutcome.accept(outcome);
+                workflow.note(outcome, request);
                 workflow.show();
                 return;
             }

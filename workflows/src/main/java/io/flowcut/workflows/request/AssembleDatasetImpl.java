@@ -27,21 +27,18 @@ public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDatas
             AssemblyResult made = assembly.assembleDataset(opened);
             List<String> warnings = new ArrayList<>(made.warnings());
             if (Workflow.getVersion("tracked", Workflow.DEFAULT_VERSION, 1) == 1) {
-                warnings.addAll(track(new Assembled(opened, made, started)));
+                try {
+                    warnings.addAll(
+                            REQUESTS.to("Record the MLflow run").trackAssembly(new Assembled(opened, made, started)));
+                } catch (ActivityFailure e) {
+                    CancellationScope.throwCanceled();
+                    // The dataset is there; that MLflow was not told is no reason to fail.
+                    warnings.add("tracking: " + FailureCause.of(e).message());
+                }
             }
             return new AssembleResult(
                     "done", opened.output(), made.digest(), made.train(), made.val(), made.dropped(), warnings);
         });
-    }
-
-    /** The dataset is there; that MLflow was not told is no reason to fail. */
-    private List<String> track(Assembled dataset) {
-        try {
-            return REQUESTS.to("Record the MLflow run").trackAssembly(dataset);
-        } catch (ActivityFailure e) {
-            CancellationScope.throwCanceled();
-            return List.of("tracking: " + FailureCause.of(e).message());
-        }
     }
 
     @Override

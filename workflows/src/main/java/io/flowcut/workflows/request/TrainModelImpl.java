@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Understands the request, and trains the model. */
 public final class TrainModelImpl extends Training implements RequestWorkflows.TrainModel {
-
     @Override
     public TrainResult trainModel(Object request, @Nullable TrainingRequest rest) {
         return RequestWorkflows.run(() -> {

@@ -62,9 +62,9 @@ public record Box(
 
     /** The same part of an image whose sides are longer by these factors. */
     public Box scaled(double across, double down) {
-        return between(
-                (int) Math.round(left * across), (int) Math.round(top * down), (int) Math.round(right() * across), (int)
-                        Math.round(bottom() * down));
+        int x = (int) Math.round(left * across);
+        int y = (int) Math.round(top * down);
+        return between(x, y, (int) Math.round(right() * across), (int) Math.round(bottom() * down));
     }
 
     /** @param share of the way from this box to the other */

@@ -102,11 +102,10 @@ final class HostRun {
 
     /** Masks by SAM. */
     void segment() {
-        runSingle(
-                Step.CRF.label(),
-                () -> anyHost(VideoActivities.class, queue(Step.CRF), chunk.config())
-                        .to(summary("Segment with SAM", chunk))
-                        .refineMasks(chunk));
+        Supplier<StepStats> refine = () -> anyHost(VideoActivities.class, queue(Step.CRF), chunk.config())
+                .to(summary("Segment with SAM", chunk))
+                .refineMasks(chunk);
+        runSingle(Step.CRF.label(), refine);
     }
 
     /** One activity that reads the store alone, and what that has lost no other host has. All its work counts under this name. */

@@ -1,8 +1,6 @@
 package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -33,13 +31,5 @@ public record VideoCheckpoint(
     /** Whether masks are to be refined, since objects were found in the whole video. */
     boolean objectsFound() {
         return !shots.isEmpty();
-    }
-
-    /** The state when objects were found, and no mask is refined. */
-    VideoCheckpoint with(ObjectsFound found, List<StepStats> further) {
-        List<StepStats> all = new ArrayList<>(stats);
-        all.add(found.stats());
-        all.addAll(further);
-        return new VideoCheckpoint(info, 0, all, startedMillis, found.shots());
     }
 }

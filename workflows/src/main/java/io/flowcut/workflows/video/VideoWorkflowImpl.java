@@ -67,12 +67,8 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
                 throw ApplicationFailure.newNonRetryableFailure(
                         "a later job has taken over this workflow id", "Replaced");
             }
-            report(
-                    request,
-                    VideoEnd.failed(
-                            request.video().videoId(),
-                            FailureCause.of(e),
-                            progress().gpu()));
+            GpuUse used = progress().gpu();
+            report(request, VideoEnd.failed(request.video().videoId(), FailureCause.of(e), used));
             throw e;
         }
     }
@@ -138,15 +134,17 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
             ObjectsFound found = HostRun.onCpu(config)
                     .to(config.plan().proposesInWholeVideo() ? "Find the shots and their instances" : "Find the shots")
                     .findObjects(all);
-            List<StepStats> followed = new ArrayList<>();
+            List<StepStats> stats = new ArrayList<>(state.stats());
+            stats.add(found.stats());
+            HostRun whole = new HostRun(all, this, stats::add);
             if (found.promptsToFollow()) {
-                new HostRun(all, this, followed::add).followPrompts();
+                whole.followPrompts();
             }
             // An older worker may have passed over them, and matching then catches up.
             if (!found.stages().isEmpty() && Workflow.getVersion("declared stages", Workflow.DEFAULT_VERSION, 1) == 1) {
-                found.stages().forEach(new HostRun(all, this, followed::add)::process);
+                found.stages().forEach(whole::process);
             }
-            state = state.with(found, followed);
+            state = new VideoCheckpoint(info, 0, stats, state.startedMillis(), found.shots());
         }
         if (config.plan().needsFlow()) {
             stage("masks");
@@ -228,11 +226,10 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
     /** Chunks are of distinct frames; but a video that an earlier program began goes on with all its frames. */
     private static VideoCheckpoint withoutRepeats(VideoCheckpoint from) {
         VideoInfo info = from.info();
-        return info.distinct().isEmpty()
-                        || Workflow.getVersion("without repeats", Workflow.DEFAULT_VERSION, 1)
-                                == Workflow.DEFAULT_VERSION
-                ? from
-                : new VideoCheckpoint(info.view(), from.nextChunk(), from.stats(), from.startedMillis(), from.shots());
+        if (info.distinct().isPresent() && Workflow.getVersion("without repeats", Workflow.DEFAULT_VERSION, 1) == 1) {
+            return new VideoCheckpoint(info.view(), from.nextChunk(), from.stats(), from.startedMillis(), from.shots());
+        }
+        return from;
     }
 
     private VideoCheckpoint probe(VideoRequest request) {
