@@ -9,7 +9,6 @@ import io.temporal.worker.WorkerFactory;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** FlowCut's workers in the factory of another application, with the store and the networks that they hold. */
 public final class ApplicationWorkers {
@@ -17,7 +16,6 @@ public final class ApplicationWorkers {
     private final Storage storage;
     private final Steps steps;
     private final WorkerReadiness readiness;
-    private final QueueWorkers workers = new QueueWorkers();
 
     /**
      * Opens the store and makes the steps ready.
@@ -33,14 +31,13 @@ public final class ApplicationWorkers {
 
     /** To be among the interceptors of the factory. */
     public List<WorkerInterceptor> interceptors() {
-        return Stream.concat(Stream.of(readiness.interceptor()), workers.interceptors().stream())
-                .toList();
+        return readiness.workers().interceptors();
     }
 
     /** Adds the workers to the factory, which does not poll yet. */
     public void addTo(WorkerFactory factory, Set<WorkerQueue> queues) {
-        workers.addTo(factory, config.worker(), queues, ServiceSetup.version(config.worker()), steps);
-        readiness.attach(workers);
+        readiness.workers().addTo(factory, config.worker(), queues, ServiceSetup.version(config.worker()), steps);
+        readiness.started();
     }
 
     /** Lets go of store and networks when the last step of a factory that is being shut down has ended. */

@@ -38,12 +38,6 @@ import java.util.stream.Collectors;
  * a time-out, are not seen.
  */
 final class CancellationGuard implements ClientInterceptor {
-    private static final Set<String> GUARDED = Set.of(
-            WorkflowServiceGrpc.getRespondWorkflowTaskCompletedMethod().getFullMethodName(),
-            WorkflowServiceGrpc.getRespondActivityTaskCompletedMethod().getFullMethodName(),
-            WorkflowServiceGrpc.getRespondActivityTaskFailedMethod().getFullMethodName(),
-            WorkflowServiceGrpc.getRespondActivityTaskCanceledMethod().getFullMethodName());
-
     private static final int ALL = 1 << 16;
 
     /**
@@ -58,7 +52,8 @@ final class CancellationGuard implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         ClientCall<Q, R> call = next.newCall(method, options);
-        return GUARDED.contains(method.getFullMethodName()) ? new GuardedCall<>(call, next) : call;
+        // The calls that report the end of a task.
+        return method.getFullMethodName().contains("/Respond") ? new GuardedCall<>(call, next) : call;
     }
 
     /** The token of the activity whose end a message reports. */
@@ -76,11 +71,7 @@ final class CancellationGuard implements ClientInterceptor {
         return Optional.empty();
     }
 
-    /** The activities that a message asks to cancel. */
-    private static Set<Activity> cancelledBy(Object message) {
-        if (!(message instanceof RespondWorkflowTaskCompletedRequest task)) {
-            return Set.of();
-        }
+    private static Set<Activity> cancelledBy(RespondWorkflowTaskCompletedRequest task) {
         return task.getCommandsList().stream()
                 .filter(command -> command.getCommandType() == CommandType.COMMAND_TYPE_REQUEST_CANCEL_ACTIVITY_TASK)
                 .map(command -> new Activity(
@@ -136,14 +127,14 @@ final class CancellationGuard implements ClientInterceptor {
         @Override
         public void sendMessage(Q message) {
             Optional<ByteString> end = endedActivity(message);
-            Set<Activity> cancelled = cancelledBy(message);
             if (end.isPresent()) {
                 permits.acquireUninterruptibly();
                 begin(message, 1, () -> ended.add(Activity.of(end.get())));
-            } else if (message instanceof RespondWorkflowTaskCompletedRequest task && !cancelled.isEmpty()) {
+            } else if (message instanceof RespondWorkflowTaskCompletedRequest task
+                    && !cancelledBy(task).isEmpty()) {
                 permits.acquireUninterruptibly(ALL);
                 // Each is told of once: the next task of the workflow knows better.
-                if (ended.removeAll(cancelled)) {
+                if (ended.removeAll(cancelledBy(task))) {
                     permits.release(ALL);
                     refuse(task);
                 } else {

@@ -39,11 +39,8 @@ public final class EmbeddedService implements TemporalService {
                 .setGrpcClientInterceptors(List.of(new CancellationGuard()))
                 .setRpcQueryTimeout(Duration.ofSeconds(30))
                 .build());
-        client = WorkflowClient.newInstance(
-                stubs,
-                WorkflowClientOptions.newBuilder()
-                        .setIdentity("flowcut-embedded")
-                        .build());
+        var options = WorkflowClientOptions.newBuilder().setIdentity("flowcut-embedded");
+        client = WorkflowClient.newInstance(stubs, options.build());
         long period = RETENTION.toSeconds();
         Future<?> unused = trimming.scheduleWithFixedDelay(this::trim, period, period, TimeUnit.SECONDS);
     }

@@ -1,5 +1,8 @@
 package io.flowcut.worker.service;
 
+import static io.flowcut.worker.service.PayloadKeys.FILE_VARIABLE;
+import static io.flowcut.worker.service.PayloadKeys.VARIABLE;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flowcut.workflows.error.FlowCutException;
@@ -14,6 +17,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -35,13 +39,8 @@ public final class EncryptingCodec implements PayloadCodec {
     private final PayloadKeys keys;
     private final SecureRandom random = new SecureRandom();
 
-    EncryptingCodec(PayloadKeys keys) {
+    private EncryptingCodec(PayloadKeys keys) {
         this.keys = keys;
-    }
-
-    /** Temporal's own conversion, then encryption. */
-    static DataConverter dataConverter(PayloadKeys keys) {
-        return around(GlobalDataConverter.get(), keys);
     }
 
     /**
@@ -63,23 +62,21 @@ public final class EncryptingCodec implements PayloadCodec {
      * @throws FlowCutException of type Config when it does not
      */
     public static void require(DataConverter conversion, Map<String, String> environment, String remedy) {
-        PayloadKeys.fromEnvironment(environment).ifPresent(keys -> {
-            if (!encrypts(conversion, keys)) {
-                String variable = environment.containsKey(PayloadKeys.VARIABLE)
-                        ? PayloadKeys.VARIABLE
-                        : PayloadKeys.FILE_VARIABLE;
-                throw FlowCutException.config(variable
-                        + " is set, but the Temporal client does not encrypt with these keys, so histories would be"
-                        + " stored in the clear; " + remedy);
-            }
-        });
+        Optional<PayloadKeys> keys = PayloadKeys.fromEnvironment(environment);
+        if (keys.isPresent() && !encrypts(conversion, keys.get())) {
+            String variable = environment.containsKey(VARIABLE) ? VARIABLE : FILE_VARIABLE;
+            throw FlowCutException.config(variable
+                    + " is set, but the Temporal client does not encrypt with these keys, so histories would be"
+                    + " stored in the clear; " + remedy);
+        }
     }
 
     private static boolean encrypts(DataConverter conversion, PayloadKeys keys) {
         String sample = "a payload of FlowCut";
         try {
             Payload written = conversion.toPayload(sample).orElseThrow();
-            Payload encrypted = dataConverter(keys).toPayload(sample).orElseThrow();
+            Payload encrypted =
+                    around(GlobalDataConverter.get(), keys).toPayload(sample).orElseThrow();
             return !written.getData().toStringUtf8().contains(sample)
                     && sample.equals(conversion.fromPayload(encrypted, String.class, String.class));
         } catch (DataConverterException e) {
@@ -89,7 +86,7 @@ public final class EncryptingCodec implements PayloadCodec {
     }
 
     /** Failures' messages and stack traces are encrypted as well. */
-    private static DataConverter around(DataConverter conversion, PayloadKeys keys) {
+    static DataConverter around(DataConverter conversion, PayloadKeys keys) {
         return new CodecDataConverter(conversion, List.of(new EncryptingCodec(keys)), true);
     }
 
@@ -121,8 +118,8 @@ public final class EncryptingCodec implements PayloadCodec {
     }
 
     private Payload decrypt(Payload payload) {
-        if (!ENCODING.equals(
-                payload.getMetadataOrDefault(ENCODING_KEY, ByteString.EMPTY).toStringUtf8())) {
+        ByteString encoding = payload.getMetadataOrDefault(ENCODING_KEY, ByteString.EMPTY);
+        if (!ENCODING.equals(encoding.toStringUtf8())) {
             return payload;
         }
         String id = payload.getMetadataOrDefault(KEY_ID, ByteString.EMPTY).toStringUtf8();

@@ -3,7 +3,6 @@ package io.flowcut.worker.service;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.temporal.client.WorkflowClient;
-import io.temporal.common.WorkerDeploymentVersion;
 import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.worker.WorkerFactory;
 import io.temporal.worker.WorkerFactoryOptions;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -33,7 +31,7 @@ public final class FlowCutWorker implements AutoCloseable {
 
     private final WorkerFactory factory;
     private final UnfinishedSteps unfinished;
-    private final QueueWorkers workers = new QueueWorkers();
+    private final QueueWorkers workers;
 
     /**
      * A worker on all queues that belongs to one run in one process.
@@ -41,45 +39,32 @@ public final class FlowCutWorker implements AutoCloseable {
      * @param diskFull is told the message of each step that meets a full disk
      */
     public FlowCutWorker(WorkflowClient client, WorkerConfig config, Steps steps, Consumer<String> diskFull) {
-        this(
-                client,
-                config,
-                EnumSet.allOf(WorkerQueue.class),
-                Optional.empty(),
-                List.of(new FullDisk(diskFull)),
-                steps);
+        this(client, new QueueWorkers(diskFull), List.of());
+        workers.addTo(factory, config, EnumSet.allOf(WorkerQueue.class), Optional.empty(), steps);
     }
 
     /**
-     * @param queues shared task queues that it polls
-     * @param version version of the program in a Worker Deployment; empty: without versions
-     * @param outer wrap every workflow and activity, the last outermost
+     * A factory for workers that are yet to be added to it.
+     *
+     * @param inner wrap every workflow and activity, the last outermost
      */
-    FlowCutWorker(
-            WorkflowClient client,
-            WorkerConfig config,
-            Set<WorkerQueue> queues,
-            Optional<WorkerDeploymentVersion> version,
-            List<WorkerInterceptor> outer,
-            Steps steps) {
-        List<WorkerInterceptor> interceptors = new ArrayList<>(outer);
-        interceptors.addAll(workers.interceptors());
+    FlowCutWorker(WorkflowClient client, QueueWorkers workers, List<WorkerInterceptor> inner) {
+        this.workers = workers;
         unfinished = new UnfinishedSteps(client);
+        List<WorkerInterceptor> interceptors = new ArrayList<>(inner);
+        interceptors.addAll(workers.interceptors());
         interceptors.add(unfinished);
-        factory = WorkerFactory.newInstance(
-                client,
-                WorkerFactoryOptions.newBuilder()
-                        .setWorkerInterceptors(interceptors.toArray(WorkerInterceptor[]::new))
-                        .build());
-        workers.addTo(factory, config, queues, version, steps);
+        WorkerFactoryOptions.Builder options = WorkerFactoryOptions.newBuilder();
+        options.setWorkerInterceptors(interceptors.toArray(WorkerInterceptor[]::new));
+        factory = WorkerFactory.newInstance(client, options.build());
+    }
+
+    WorkerFactory factory() {
+        return factory;
     }
 
     public void start() {
         factory.start();
-    }
-
-    QueueWorkers workers() {
-        return workers;
     }
 
     /** Whether no activity has run for so long. */

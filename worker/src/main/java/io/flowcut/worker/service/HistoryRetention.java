@@ -7,7 +7,6 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
-import java.util.function.IntSupplier;
 import org.apache.commons.lang3.reflect.FieldUtils;
 
 /**
@@ -23,15 +22,16 @@ final class HistoryRetention {
         Object service = field(field(server, "testServicesStarter"), "workflowService");
         store = field(service, "store");
         Object timer = field(service, "selfAdvancingTimer");
-        locked(timer, () -> {
-            try {
-                FieldUtils.writeDeclaredField(timer, "lockEvents", new DiscardingLog(), /* forceAccess= */ true);
-            } catch (IllegalAccessException | IllegalArgumentException e) {
-                throw new IllegalStateException(
-                        "this version of Temporal's in-process server has another log of its clock", e);
-            }
-            return 0;
-        });
+        Lock lock = field(timer, "lock");
+        lock.lock();
+        try {
+            FieldUtils.writeDeclaredField(timer, "lockEvents", new DiscardingLog(), /* forceAccess= */ true);
+        } catch (IllegalAccessException | IllegalArgumentException e) {
+            throw new IllegalStateException(
+                    "this version of Temporal's in-process server has another log of its clock", e);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -59,12 +59,16 @@ final class HistoryRetention {
      * @return the number of events that were dropped
      */
     int trim(Instant before) {
-        return locked(store, () -> {
+        Lock lock = field(store, "lock");
+        lock.lock();
+        try {
             Map<?, ?> histories = field(store, "histories");
             return histories.values().stream()
                     .mapToInt(run -> trim(field(run, "history"), before))
                     .sum();
-        });
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static int trim(List<HistoryEvent> events, Instant before) {
@@ -80,16 +84,6 @@ final class HistoryRetention {
         }
         events.subList(1, 1 + between).clear();
         return between;
-    }
-
-    private static int locked(Object owner, IntSupplier work) {
-        Lock lock = field(owner, "lock");
-        lock.lock();
-        try {
-            return work.getAsInt();
-        } finally {
-            lock.unlock();
-        }
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // reflection has no types

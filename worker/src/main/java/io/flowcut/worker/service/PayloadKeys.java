@@ -7,7 +7,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.crypto.SecretKey;
@@ -25,11 +24,9 @@ final class PayloadKeys {
     static final String FILE_VARIABLE = "FLOWCUT_PAYLOAD_KEYS_FILE";
 
     private final Map<String, SecretKey> keys;
-    private final String newest;
 
     private PayloadKeys(Map<String, SecretKey> keys) {
         this.keys = keys;
-        newest = keys.keySet().iterator().next();
     }
 
     /**
@@ -43,10 +40,9 @@ final class PayloadKeys {
         if (keys != null && file != null) {
             throw FlowCutException.config(VARIABLE + " and " + FILE_VARIABLE + " are both set; use one");
         }
-        if (keys != null) {
-            return Optional.of(parse(VARIABLE, keys));
-        }
-        return file == null ? Optional.empty() : Optional.of(read(Path.of(file)));
+        return file == null
+                ? Optional.ofNullable(keys).map(text -> parse(VARIABLE, text))
+                : Optional.of(read(Path.of(file)));
     }
 
     private static PayloadKeys read(Path file) {
@@ -61,9 +57,7 @@ final class PayloadKeys {
 
     static PayloadKeys parse(String source, String text) {
         Map<String, SecretKey> keys = new LinkedHashMap<>();
-        List<String> entries =
-                text.lines().flatMap(line -> List.of(line.split(",")).stream()).toList();
-        for (String entry : entries) {
+        for (String entry : text.split("[,\\r\\n]", -1)) {
             String trimmed = entry.strip();
             if (trimmed.isEmpty() || trimmed.startsWith("#")) {
                 continue;
@@ -102,7 +96,7 @@ final class PayloadKeys {
 
     /** Id of the key for new payloads. */
     String newest() {
-        return newest;
+        return keys.keySet().iterator().next();
     }
 
     Optional<SecretKey> find(String id) {

@@ -18,22 +18,30 @@ import io.temporal.common.VersioningBehavior;
 import io.temporal.common.WorkerDeploymentVersion;
 import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityOutput;
 import io.temporal.common.interceptors.WorkerInterceptor;
+import io.temporal.failure.ApplicationFailure;
 import io.temporal.worker.Worker;
 import io.temporal.worker.WorkerDeploymentOptions;
 import io.temporal.worker.WorkerFactory;
 import io.temporal.worker.WorkerOptions;
+import io.temporal.worker.tuning.ActivitySlotInfo;
+import io.temporal.worker.tuning.CompositeTuner;
+import io.temporal.worker.tuning.FixedSizeSlotSupplier;
+import io.temporal.worker.tuning.SlotReleaseContext;
+import io.temporal.worker.tuning.WorkerTuner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * The workers of a factory, one for each task queue: what is registered with which, how much each does at a time, and how chunks
  * are finished before the end. The factory may hold workers of others as well.
  */
-final class QueueWorkers {
+final class QueueWorkers extends AroundActivities {
     /** Heartbeats carry cancellation back, and show that the process lives: they may not be held back for long. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
@@ -46,15 +54,24 @@ final class QueueWorkers {
     /** When no step of a chunk ran for so long, none follows on this host. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
+    /** Our own words, and those of the operating system where a library passes them on. */
+    private static final Pattern FULL = Pattern.compile("(?i)no space left|disk quota exceeded");
+
+    private final Consumer<String> diskFull;
     private final IdleTimer idle = new IdleTimer();
     private final IdleTimer chunksIdle = new IdleTimer();
     private final List<Worker> workers = new ArrayList<>();
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
 
+    /** @param diskFull is told the message of each activity that meets a full disk, on the activity's thread */
+    QueueWorkers(Consumer<String> diskFull) {
+        this.diskFull = diskFull;
+    }
+
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        return List.of(new Watch(), new NewerWorker());
+        return List.of(this, new NewerWorker());
     }
 
     /**
@@ -70,11 +87,10 @@ final class QueueWorkers {
             Optional<WorkerDeploymentVersion> version,
             Steps steps) {
         for (WorkerQueue queue : polled) {
-            WorkerOptions.Builder options = options();
             // A leg of a training takes the whole device, or all cores.
             ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());
             beginning.add(slots);
-            options.setWorkerTuner(slots.tuner());
+            WorkerOptions.Builder options = options().setWorkerTuner(slots.tuner());
             if (queue == WorkerQueue.TRAINING) {
                 // It may take hours: a heartbeat that is refused tells it to leave a checkpoint to another worker.
                 options.setAllowActivityHeartbeatDuringShutdown(false);
@@ -82,8 +98,7 @@ final class QueueWorkers {
             version.ifPresent(own -> options.setDeploymentOptions(WorkerDeploymentOptions.newBuilder()
                     .setUseVersioning(true)
                     .setVersion(own)
-                    // A job of weeks shall not need workers of weeks ago: every change of a workflow keeps
-                    // replaying.
+                    // A job of weeks needs no workers of weeks ago: every change of a workflow keeps replaying.
                     .setDefaultVersioningBehavior(VersioningBehavior.AUTO_UPGRADE)
                     .build()));
             Worker worker = add(factory, queue.taskQueue(), options, steps);
@@ -154,18 +169,57 @@ final class QueueWorkers {
         }
     }
 
-    /** Sees every activity begin and end. */
-    private final class Watch extends AroundActivities {
-        @Override
-        protected ActivityOutput around(
-                ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
-            String queue = context.getInfo().getActivityTaskQueue();
-            if (workers.stream().noneMatch(worker -> worker.getTaskQueue().equals(queue))) {
-                return activity.get();
+    /** Sees every activity begin and end. One that meets a full disk is still retried, because another host may have room. */
+    @Override
+    protected ActivityOutput around(
+            ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
+        String queue = context.getInfo().getActivityTaskQueue();
+        boolean ours = workers.stream().anyMatch(worker -> worker.getTaskQueue().equals(queue));
+        // No step on the same host follows one of the CPU queue.
+        boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);
+        Supplier<ActivityOutput> timed = chunk ? () -> chunksIdle.during(activity) : activity;
+        try {
+            return ours ? idle.during(timed) : activity.get();
+        } catch (ApplicationFailure e) {
+            String message = String.valueOf(e.getOriginalMessage());
+            if (!e.isNonRetryable() && FULL.matcher(message).find()) {
+                diskFull.accept(message);
             }
-            // No step on the same host follows one of the CPU queue.
-            boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);
-            return idle.during(chunk ? () -> chunksIdle.during(activity) : activity);
+            throw e;
+        }
+    }
+
+    /**
+     * The activities that may be in work from a queue at a time. The SDK lets several pollers wait for a slot, and suspending the
+     * worker does not stop those: each would still take a chunk when a slot is free. Once closed, no slot becomes free.
+     */
+    private static final class ClosingSlots extends FixedSizeSlotSupplier<ActivitySlotInfo> {
+        /** The SDK's own number for what a worker does besides. */
+        private static final int OTHERS = 200;
+
+        private volatile boolean closed;
+
+        ClosingSlots(int slots) {
+            super(slots);
+        }
+
+        WorkerTuner tuner() {
+            return new CompositeTuner(
+                    new FixedSizeSlotSupplier<>(OTHERS),
+                    this,
+                    new FixedSizeSlotSupplier<>(OTHERS),
+                    new FixedSizeSlotSupplier<>(OTHERS));
+        }
+
+        void close() {
+            closed = true;
+        }
+
+        @Override
+        public void releaseSlot(SlotReleaseContext<ActivitySlotInfo> context) {
+            if (!closed) {
+                super.releaseSlot(context);
+            }
         }
     }
 }

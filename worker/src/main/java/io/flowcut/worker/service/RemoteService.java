@@ -9,6 +9,7 @@ import io.temporal.api.enums.v1.TaskQueueType;
 import io.temporal.api.taskqueue.v1.TaskQueue;
 import io.temporal.api.workflowservice.v1.DescribeNamespaceRequest;
 import io.temporal.api.workflowservice.v1.DescribeTaskQueueRequest;
+import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc;
 import io.temporal.client.WorkflowClient;
 import io.temporal.serviceclient.WorkflowServiceStubs;
 import java.time.Duration;
@@ -38,11 +39,8 @@ public final class RemoteService implements TemporalService {
                 .build());
         try {
             stubs.connect(CONNECT);
-            stubs.blockingStub()
-                    .withDeadlineAfter(CONNECT.toMillis(), TimeUnit.MILLISECONDS)
-                    .describeNamespace(DescribeNamespaceRequest.newBuilder()
-                            .setNamespace(connection.namespace())
-                            .build());
+            var question = DescribeNamespaceRequest.newBuilder().setNamespace(connection.namespace());
+            ask().describeNamespace(question.build());
         } catch (StatusRuntimeException e) {
             // A credential for work alone may not be allowed to look at the namespace.
             if (e.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
@@ -55,6 +53,10 @@ public final class RemoteService implements TemporalService {
         }
         client = WorkflowClient.newInstance(
                 stubs, observability.configure(connection.clientOptions()).build());
+    }
+
+    private WorkflowServiceGrpc.WorkflowServiceBlockingStub ask() {
+        return stubs.blockingStub().withDeadlineAfter(CONNECT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private FlowCutException refused(StatusRuntimeException e) {
@@ -79,13 +81,11 @@ public final class RemoteService implements TemporalService {
      */
     Optional<String> trouble(String taskQueue) {
         try {
-            stubs.blockingStub()
-                    .withDeadlineAfter(CONNECT.toMillis(), TimeUnit.MILLISECONDS)
-                    .describeTaskQueue(DescribeTaskQueueRequest.newBuilder()
-                            .setNamespace(connection.namespace())
-                            .setTaskQueue(TaskQueue.newBuilder().setName(taskQueue))
-                            .setTaskQueueType(TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY)
-                            .build());
+            ask().describeTaskQueue(DescribeTaskQueueRequest.newBuilder()
+                    .setNamespace(connection.namespace())
+                    .setTaskQueue(TaskQueue.newBuilder().setName(taskQueue))
+                    .setTaskQueueType(TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY)
+                    .build());
             return Optional.empty();
         } catch (StatusRuntimeException e) {
             return switch (e.getStatus().getCode()) {

@@ -8,7 +8,6 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.temporal.api.deployment.v1.WorkerDeploymentInfo.WorkerDeploymentVersionSummary;
 import io.temporal.api.enums.v1.IndexedValueType;
 import io.temporal.api.enums.v1.WorkerDeploymentVersionStatus;
 import io.temporal.api.operatorservice.v1.AddSearchAttributesRequest;
@@ -16,19 +15,17 @@ import io.temporal.api.operatorservice.v1.ListSearchAttributesRequest;
 import io.temporal.api.workflowservice.v1.DeleteWorkerDeploymentVersionRequest;
 import io.temporal.api.workflowservice.v1.DescribeWorkerDeploymentRequest;
 import io.temporal.api.workflowservice.v1.SetWorkerDeploymentCurrentVersionRequest;
-import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc;
 import io.temporal.client.WorkflowClient;
 import io.temporal.common.SearchAttributeKey;
 import io.temporal.common.WorkerDeploymentVersion;
 import io.temporal.serviceclient.OperatorServiceStubs;
 import io.temporal.serviceclient.OperatorServiceStubsOptions;
 import io.temporal.serviceclient.WorkflowServiceStubs;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,17 +50,14 @@ public final class ServiceSetup {
                 .validateAndBuildWithDefaults());
     }
 
-    /** Names of our search attributes that the namespace lacks, or holds with another type. */
-    private List<String> missingSearchAttributes() {
-        Map<String, IndexedValueType> known = operator.blockingStub()
-                .listSearchAttributes(ListSearchAttributesRequest.newBuilder()
-                        .setNamespace(namespace)
-                        .build())
-                .getCustomAttributesMap();
-        return ATTRIBUTES.stream()
-                .filter(key -> known.get(key.getName()) != key.getValueType())
-                .map(SearchAttributeKey::getName)
-                .toList();
+    /** Our search attributes that the namespace lacks, or holds with another type. */
+    private Map<String, IndexedValueType> missingSearchAttributes() {
+        var question = ListSearchAttributesRequest.newBuilder().setNamespace(namespace);
+        var known = operator.blockingStub().listSearchAttributes(question.build());
+        Map<String, IndexedValueType> missing = new LinkedHashMap<>();
+        ATTRIBUTES.forEach(key -> missing.put(key.getName(), key.getValueType()));
+        known.getCustomAttributesMap().forEach(missing::remove);
+        return missing;
     }
 
     /**
@@ -86,27 +80,26 @@ public final class ServiceSetup {
      */
     public List<String> registerSearchAttributes() {
         try {
-            List<String> missing = missingSearchAttributes();
+            Map<String, IndexedValueType> missing = missingSearchAttributes();
             if (!missing.isEmpty()) {
-                AddSearchAttributesRequest.Builder request =
-                        AddSearchAttributesRequest.newBuilder().setNamespace(namespace);
-                ATTRIBUTES.stream()
-                        .filter(key -> missing.contains(key.getName()))
-                        .forEach(key -> request.putSearchAttributes(key.getName(), key.getValueType()));
-                operator.blockingStub().addSearchAttributes(request.build());
+                var request = AddSearchAttributesRequest.newBuilder().setNamespace(namespace);
+                operator.blockingStub()
+                        .addSearchAttributes(
+                                request.putAllSearchAttributes(missing).build());
             }
-            return missing;
+            return List.copyOf(missing.keySet());
         } catch (StatusRuntimeException e) {
-            String hint = e.getStatus().getCode() == Status.Code.PERMISSION_DENIED
-                            || e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+            Status.Code code = e.getStatus().getCode();
+            String hint = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNIMPLEMENTED
                     ? "; register FlowCutDataset, FlowCutStage and FlowCutState as Keyword in the service's console"
                     : "";
-            throw new FlowCutException(
-                    ErrorType.SERVICE,
-                    "search attributes cannot be registered in the namespace " + namespace + ": "
-                            + e.getStatus().getDescription() + hint,
-                    e);
+            throw refused("search attributes cannot be registered in the namespace " + namespace, e, hint);
         }
+    }
+
+    private static FlowCutException refused(String what, StatusRuntimeException e, String hint) {
+        return new FlowCutException(
+                ErrorType.SERVICE, what + ": " + e.getStatus().getDescription() + hint, e);
     }
 
     /**
@@ -128,25 +121,19 @@ public final class ServiceSetup {
                             .build());
             return removeUnused(version.getDeploymentName());
         } catch (StatusRuntimeException e) {
-            throw new FlowCutException(
-                    ErrorType.SERVICE,
-                    "version " + version.getBuildId() + " of the deployment " + version.getDeploymentName()
-                            + " cannot be made current: " + e.getStatus().getDescription(),
-                    e);
+            String which = "version " + version.getBuildId() + " of the deployment " + version.getDeploymentName();
+            throw refused(which + " cannot be made current", e, "");
         }
     }
 
     /** Removes versions without workers and workflows; the service refuses new ones when it has too many. */
     private List<String> removeUnused(String deployment) {
-        WorkflowServiceGrpc.WorkflowServiceBlockingStub service = stubs.blockingStub();
+        var service = stubs.blockingStub();
+        var question = DescribeWorkerDeploymentRequest.newBuilder().setNamespace(namespace);
+        var described = service.describeWorkerDeployment(
+                question.setDeploymentName(deployment).build());
         List<String> removed = new ArrayList<>();
-        DescribeWorkerDeploymentRequest request = DescribeWorkerDeploymentRequest.newBuilder()
-                .setNamespace(namespace)
-                .setDeploymentName(deployment)
-                .build();
-        for (WorkerDeploymentVersionSummary version : service.describeWorkerDeployment(request)
-                .getWorkerDeploymentInfo()
-                .getVersionSummariesList()) {
+        for (var version : described.getWorkerDeploymentInfo().getVersionSummariesList()) {
             if (version.getStatus() != WorkerDeploymentVersionStatus.WORKER_DEPLOYMENT_VERSION_STATUS_DRAINED) {
                 continue;
             }
@@ -163,22 +150,6 @@ public final class ServiceSetup {
             }
         }
         return removed;
-    }
-
-    /** The same for workers that began to poll just now: tries again until the service has heard of them. */
-    void makeCurrent(WorkerDeploymentVersion version, Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        while (true) {
-            try {
-                makeCurrent(version);
-                return;
-            } catch (FlowCutException e) {
-                if (System.nanoTime() > end) {
-                    throw e;
-                }
-                TimeUnit.MILLISECONDS.sleep(500);
-            }
-        }
     }
 
     /** The version of this program in its Worker Deployment, as configured; empty when the worker has no versions. */

@@ -20,6 +20,7 @@ import io.flowcut.activities.models.siglip.Siglip;
 import io.flowcut.activities.models.siglip.SiglipEncoder;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.Trainable;
+import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.propose.api.Networks;
@@ -51,7 +52,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -77,9 +77,9 @@ public class StandardPipeline implements Pipeline {
         tracking = new TrackingServer(environment, versions.flowcut(), versions.git());
     }
 
-    /** Not a constant: that would start logging, for which {@code --help} need not wait. */
-    private static Logger log() {
-        return LoggerFactory.getLogger(StandardPipeline.class);
+    /** The logger is no constant: that would start logging, for which {@code --help} need not wait. */
+    private static void log(String line) {
+        LoggerFactory.getLogger(StandardPipeline.class).info(line);
     }
 
     /** The architectures of the models that {@code flowcut train} wrote. */
@@ -97,10 +97,7 @@ public class StandardPipeline implements Pipeline {
         ModelsConfig models = config.models();
         // A GPU that is asked for is looked for at once; auto waits for the first network.
         ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
-        log().info(
-                        "models: device {}, cache {}",
-                        models.device(),
-                        runtime.cache().root());
+        log("models: device " + models.device() + ", cache " + runtime.cache().root());
         Networks networks = Networks.of(runtime, trainable(), storage.files());
         FrameWorkers workers = new FrameWorkers(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
@@ -144,33 +141,31 @@ public class StandardPipeline implements Pipeline {
     /** Checks that the models of a run are there and that their engines have a device, and logs what will run where. */
     private static void checkModels(PipelineConfig run, Networks networks) {
         ModelRuntime runtime = networks.runtime();
-
         if (run.plan().usesObjectness()) {
-            log().info("objectness and fusion: on {}", runtime.describe(Engines.ONNX_RUNTIME));
+            log("objectness and fusion: on " + runtime.describe(Engines.ONNX_RUNTIME));
         }
         if (run.flow().byNetwork()) {
-            log().info(describe(runtime, run.flow().model(), ModelCard.Kind.FLOW));
+            log(describe(runtime, run.flow().model(), ModelCard.Kind.FLOW));
         }
         if (run.features().byNetwork()) {
-            log().info(describe(runtime, run.features().model(), ModelCard.Kind.FEATURES));
+            log(describe(runtime, run.features().model(), ModelCard.Kind.FEATURES));
         }
         if (run.detector().named()) {
             String name = run.detector().model();
-            log().info(
-                            networks.trained().has(name)
-                                    ? "detector: " + name + " on "
-                                            + runtime.describe(
-                                                    networks.trained().check(name))
-                                    : describe(runtime, name, ModelCard.Kind.DETECTOR));
+            TrainedModels trained = networks.trained();
+            log(
+                    trained.has(name)
+                            ? "detector: " + name + " on " + runtime.describe(trained.check(name))
+                            : describe(runtime, name, ModelCard.Kind.DETECTOR));
         }
         RunPlan.of(run, networks)
                 .segmenters()
                 .flatMap(segmenter -> segmenter.sam().stream())
                 .distinct()
-                .forEach(sam -> log().info(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
+                .forEach(sam -> log(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
         if (run.prediction().named()) {
             String engine = networks.trained().check(run.prediction().model());
-            log().info("prediction: {} on {}", run.prediction().model(), runtime.describe(engine));
+            log("prediction: " + run.prediction().model() + " on " + runtime.describe(engine));
         }
     }
 
@@ -184,7 +179,7 @@ public class StandardPipeline implements Pipeline {
     private static void checkEncoder(Encoder encoder, ModelRuntime runtime) {
         try (encoder) {
             ModelUse model = encoder.model();
-            log().info("classes: {} on {}", model.name(), runtime.describe(model.engine()));
+            log("classes: " + model.name() + " on " + runtime.describe(model.engine()));
         }
     }
 }

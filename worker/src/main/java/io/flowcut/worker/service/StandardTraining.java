@@ -61,7 +61,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
-        ComputeDevice device = device(config);
+        ComputeDevice device = new Devices(DEVICE_KEY, config.loop().device(), engines).of(Engines.PYTORCH);
         Learner learner = architecture(config.network()).learner(config, clips, runtime(config), storage);
         return DjlTrainingSession.open(engines, config.loop(), learner, device);
     }
@@ -82,10 +82,6 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     private ModelRuntime runtime(TrainingConfig config) {
         return new ModelRuntime(models.open(), DEVICE_KEY, config.loop().device(), models.threads());
-    }
-
-    private ComputeDevice device(TrainingConfig config) {
-        return new Devices(DEVICE_KEY, config.loop().device(), engines).of(Engines.PYTORCH);
     }
 
     @Override
@@ -109,27 +105,20 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
             PredictionConfig defaults = PredictionConfig.DEFAULT;
-            VideoPredictor predictor = new VideoPredictor(
-                    host,
-                    networks(runtime),
-                    new VideoProber(storage),
-                    new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore()));
+            PredictionConfig prediction = new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore());
+            VideoPredictor predictor =
+                    new VideoPredictor(host, networks(runtime), new VideoProber(storage), prediction);
             LabelSelector selector = new LabelSelector(predictor, storage, config.rounds());
             RoundDataset written =
                     new NextLabels(storage).write(data, selector, new OutputFolder(storage.files(), output), alive);
             if (!written.written()) {
-                throw FlowCutException.badInput(
-                        dataset.uri(),
-                        "no prediction becomes a label: " + written.unsure()
-                                + " tracks are below rounds.minConfidence");
+                String why = written.unsure() + " tracks are below rounds.minConfidence";
+                throw FlowCutException.badInput(dataset.uri(), "no prediction becomes a label: " + why);
             }
+            long validated = dataset.validationSegments();
+            String validation = dataset.validationDigest();
             return new TrainingData(
-                    output,
-                    written.digest(),
-                    dataset.name(),
-                    written.segments(),
-                    dataset.validationSegments(),
-                    dataset.validationDigest());
+                    output, written.digest(), dataset.name(), written.segments(), validated, validation);
         }
     }
 

@@ -4,6 +4,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.temporal.client.WorkflowClientOptions;
+import io.temporal.common.converter.GlobalDataConverter;
 import io.temporal.envconfig.ClientConfigProfile;
 import io.temporal.envconfig.LoadClientConfigProfileOptions;
 import io.temporal.serviceclient.GrpcMetadataProviderInterceptor;
@@ -13,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 
@@ -38,24 +40,21 @@ public final class TemporalConnection {
 
     /** Whether the environment names a service; a configuration file that just lies in its place does not. */
     public static boolean named(Map<String, String> environment) {
-        return environment.containsKey("TEMPORAL_ADDRESS")
-                || environment.containsKey("TEMPORAL_PROFILE")
-                || environment.containsKey("TEMPORAL_CONFIG_FILE");
+        return Stream.of("TEMPORAL_ADDRESS", "TEMPORAL_PROFILE", "TEMPORAL_CONFIG_FILE")
+                .anyMatch(environment::containsKey);
     }
 
     /**
      * Reads the connection.
      *
      * @param address {@code HOST:PORT} from the command line, which wins over everything else
-     * @param environment environment variables
      * @throws FlowCutException of type Config when a file or variable cannot be used
      */
     public static TemporalConnection load(Optional<String> address, Map<String, String> environment) {
         ClientConfigProfile loaded;
         try {
-            loaded = ClientConfigProfile.load(LoadClientConfigProfileOptions.newBuilder()
-                    .setEnvOverrides(environment)
-                    .build());
+            var options = LoadClientConfigProfileOptions.newBuilder().setEnvOverrides(environment);
+            loaded = ClientConfigProfile.load(options.build());
         } catch (IOException | IllegalArgumentException e) {
             throw FlowCutException.config("the TEMPORAL_* variables or profile cannot be used: " + e.getMessage(), e);
         }
@@ -113,7 +112,7 @@ public final class TemporalConnection {
 
     WorkflowClientOptions.Builder clientOptions() {
         WorkflowClientOptions.Builder options = WorkflowClientOptions.newBuilder(profile.toWorkflowClientOptions());
-        keys.ifPresent(found -> options.setDataConverter(EncryptingCodec.dataConverter(found)));
+        keys.ifPresent(found -> options.setDataConverter(EncryptingCodec.around(GlobalDataConverter.get(), found)));
         return options;
     }
 }

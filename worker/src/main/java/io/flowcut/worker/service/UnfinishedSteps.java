@@ -53,17 +53,14 @@ final class UnfinishedSteps extends AroundActivities {
 
     private boolean handBack(ActivityInfo step, Deadline deadline) {
         WorkflowClientOptions options = client.getOptions();
+        var failed = RespondActivityTaskFailedRequest.newBuilder()
+                .setNamespace(options.getNamespace())
+                .setIdentity(options.getIdentity())
+                .setTaskToken(ByteString.copyFrom(step.getTaskToken()))
+                .setFailure(options.getDataConverter().exceptionToFailure(ActivityBoundary.workerStopping()));
         try {
-            client.getWorkflowServiceStubs()
-                    .blockingStub()
-                    .withDeadline(deadline)
-                    .respondActivityTaskFailed(RespondActivityTaskFailedRequest.newBuilder()
-                            .setNamespace(options.getNamespace())
-                            .setIdentity(options.getIdentity())
-                            .setTaskToken(ByteString.copyFrom(step.getTaskToken()))
-                            .setFailure(
-                                    options.getDataConverter().exceptionToFailure(ActivityBoundary.workerStopping()))
-                            .build());
+            var service = client.getWorkflowServiceStubs().blockingStub();
+            service.withDeadline(deadline).respondActivityTaskFailed(failed.build());
             log.info("handed back {} of {}", step.getActivityType(), step.getWorkflowId());
             return true;
         } catch (StatusRuntimeException e) {
@@ -103,9 +100,10 @@ final class UnfinishedSteps extends AroundActivities {
     protected ActivityOutput around(
             ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
         begin(context);
-        ActivityOutput output;
         try {
-            output = activity.get();
+            ActivityOutput output = activity.get();
+            end(context);
+            return output;
         } catch (RuntimeException | Error e) {
             if (!end(context)) {
                 throw e;
@@ -113,7 +111,5 @@ final class UnfinishedSteps extends AroundActivities {
             log.debug("{} has ended after it was handed back", context.getInfo().getActivityType());
             return new ActivityOutput(null);
         }
-        end(context);
-        return output;
     }
 }

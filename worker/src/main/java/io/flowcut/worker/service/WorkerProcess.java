@@ -1,6 +1,5 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -8,13 +7,11 @@ import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.common.WorkerDeploymentVersion;
-import io.temporal.common.interceptors.WorkerInterceptor;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /** A worker on a Temporal service with what a process of its own needs: store and readiness. */
 public final class WorkerProcess implements AutoCloseable {
@@ -50,28 +47,38 @@ public final class WorkerProcess implements AutoCloseable {
         StorageOptions options = config.storage().shared();
         storage = new Storage(options, observability.storage());
         steps = pipeline.open(storage, config);
-        ArtifactStore store = storage.artifacts();
         readiness = new WorkerReadiness(storage);
         observability.require("worker", readiness::trouble);
         String polled = queues.iterator().next().taskQueue();
         observability.require("temporal", () -> service.trouble(polled));
-        observability.requireStorage(options, store);
-        List<WorkerInterceptor> interceptors = new ArrayList<>(observability.workerInterceptors());
-        interceptors.add(readiness.interceptor());
+        observability.requireStorage(options, storage.artifacts());
         version = ServiceSetup.version(config.worker());
-        worker = new FlowCutWorker(service.client(), config.worker(), queues, version, interceptors, steps);
+        worker = new FlowCutWorker(service.client(), readiness.workers(), observability.workerInterceptors());
+        readiness.workers().addTo(worker.factory(), config.worker(), queues, version, steps);
     }
 
     public void start() {
         worker.start();
-        readiness.attach(worker.workers());
+        readiness.started();
     }
 
-    /** Makes the version of this program the current one of its deployment; waits for the service to know it. */
+    /** Makes the version of this program the current one of its deployment; tries again until the service has heard of this worker. */
     public void makeCurrent() throws InterruptedException {
         WorkerDeploymentVersion own = version.orElseThrow(
                 () -> FlowCutException.config("worker.deployment: is empty; --make-current needs a deployment"));
-        new ServiceSetup(service.client()).makeCurrent(own, Duration.ofSeconds(30));
+        ServiceSetup setup = new ServiceSetup(service.client());
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (true) {
+            try {
+                setup.makeCurrent(own);
+                return;
+            } catch (FlowCutException e) {
+                if (System.nanoTime() > end) {
+                    throw e;
+                }
+                Thread.sleep(500);
+            }
+        }
     }
 
     /** Queues, service and store in one line. */

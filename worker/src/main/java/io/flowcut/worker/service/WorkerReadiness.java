@@ -3,7 +3,6 @@ package io.flowcut.worker.service;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.ArtifactSink;
 import io.flowcut.activities.base.storage.Storage;
-import io.temporal.common.interceptors.WorkerInterceptor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -29,16 +28,20 @@ final class WorkerReadiness implements AutoCloseable {
     private final Storage storage;
     private final ScheduledExecutorService prober =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("readiness"));
-    private Optional<QueueWorkers> worker = Optional.empty();
+    private final QueueWorkers workers = new QueueWorkers(this::suspend);
     private Optional<String> trouble = Optional.of("starting");
 
     WorkerReadiness(Storage storage) {
         this.storage = storage;
     }
 
-    /** Watches over workers that poll. */
-    synchronized void attach(QueueWorkers polling) {
-        worker = Optional.of(polling);
+    /** The workers that it watches over. */
+    QueueWorkers workers() {
+        return workers;
+    }
+
+    /** Called when they poll. */
+    synchronized void started() {
         trouble = Optional.empty();
     }
 
@@ -47,18 +50,13 @@ final class WorkerReadiness implements AutoCloseable {
         return trouble;
     }
 
-    WorkerInterceptor interceptor() {
-        return new FullDisk(this::suspend);
-    }
-
     private synchronized void suspend(String why) {
-        if (trouble.isPresent() || worker.isEmpty()) {
-            return;
+        if (trouble.isEmpty()) {
+            log.warn("not ready, takes no work: {}", why);
+            trouble = Optional.of(why);
+            workers.suspend();
+            probeLater();
         }
-        log.warn("not ready, takes no work: {}", why);
-        trouble = Optional.of(why);
-        worker.get().suspend();
-        probeLater();
     }
 
     private synchronized void probeLater() {
@@ -83,7 +81,7 @@ final class WorkerReadiness implements AutoCloseable {
     private synchronized void ready() {
         log.warn("ready again");
         trouble = Optional.empty();
-        worker.orElseThrow().resume();
+        workers.resume();
     }
 
     @Override

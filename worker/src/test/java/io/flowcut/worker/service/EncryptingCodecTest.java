@@ -22,8 +22,7 @@ class EncryptingCodecTest {
     Path folder;
 
     private static DataConverter converter(String keys) {
-        return EncryptingCodec.dataConverter(
-                PayloadKeys.fromEnvironment(Map.of(PayloadKeys.VARIABLE, keys)).orElseThrow());
+        return EncryptingCodec.around(GlobalDataConverter.get(), Map.of(PayloadKeys.VARIABLE, keys));
     }
 
     private static String read(DataConverter converter, Payload payload) {
