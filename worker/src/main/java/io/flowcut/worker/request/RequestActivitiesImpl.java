@@ -5,6 +5,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.UnknownClasses;
@@ -13,7 +14,7 @@ import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
-import io.flowcut.worker.run.LearningInputs;
+import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
@@ -31,7 +32,6 @@ import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.Activity;
-import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.activity.ActivityInfo;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,40 +41,37 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Understands what other applications ask for. */
-final class RequestActivitiesImpl implements RequestActivities {
+/**
+ * Understands what other applications ask for.
+ *
+ * @param worker how this process works
+ * @param environment variables to take the tracking server from
+ */
+record RequestActivitiesImpl(Storage storage, FlowCutConfig worker, Map<String, String> environment)
+        implements RequestActivities {
     private static final Logger log = LoggerFactory.getLogger(RequestActivitiesImpl.class);
-
-    private final RequestedLabels labels;
-    private final Map<String, String> environment;
-
-    /** @param environment variables to take the tracking server from */
-    RequestActivitiesImpl(RequestedLabels labels, Map<String, String> environment) {
-        this.labels = labels;
-        this.environment = environment;
-    }
 
     @Override
     public OpenedLabels openLabels(Object request) {
-        String run = run(Activity.getExecutionContext().getInfo());
+        ActivityInfo info = Activity.getExecutionContext().getInfo();
+        String run =
+                Sha256.of(info.getWorkflowId() + "/" + info.getWorkflowRunId()).substring(0, 16);
         return ActivityBoundary.call(progress -> open(RequestReader.read(request, LabelRequest.class), run, progress));
     }
 
     /** @param run names the staging folder */
     OpenedLabels open(LabelRequest asked, String run, StepProgress progress) {
         PipelineConfig config = settings(asked);
-        return labels.open(
-                asked, config, withModel(config), run, knowsAttributes(Activity.getExecutionContext()), progress);
+        PipelineConfig resolved = withModel(config);
+        return new RequestedLabels(asked, run, preparation(progress)).open(config, resolved);
     }
 
-    /** The same for a model that learns from a few frames. */
-    LearningInputs.Found openToLearn(LabelRequest asked, String run, StepProgress progress) {
-        return new LearningInputs(labels, asked)
-                .open(settings(asked), run, knowsAttributes(Activity.getExecutionContext()), progress);
+    Preparation preparation(StepProgress progress) {
+        return new Preparation(storage, knowsAttributes(), progress, log::info);
     }
 
     /** Checks that every worker finds the places that a request names. */
-    private static PipelineConfig settings(LabelRequest asked) {
+    static PipelineConfig settings(LabelRequest asked) {
         PipelineConfig config =
                 ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT).pipeline();
         asked.inputs().forEach(RequestActivitiesImpl::place);
@@ -93,17 +90,12 @@ final class RequestActivitiesImpl implements RequestActivities {
     /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */
     private PipelineConfig withModel(PipelineConfig given) {
         RegisteredModels registry = new RegisteredModels(environment);
-        FlowCutConfig fetched =
-                registry.resolve(labels.config().with(given), model -> registry.fetch(model, labels.storage()));
+        FlowCutConfig fetched = registry.resolve(worker.with(given), model -> registry.fetch(model, storage));
         return UnknownClasses.cover(fetched, log::info).pipeline();
     }
 
-    private static boolean knowsAttributes(ActivityExecutionContext context) {
-        return new ServiceSetup(context.getWorkflowClient()).searchAttributesRegistered();
-    }
-
-    private static String run(ActivityInfo info) {
-        return Sha256.of(info.getWorkflowId() + "/" + info.getWorkflowRunId()).substring(0, 16);
+    private static boolean knowsAttributes() {
+        return new ServiceSetup(Activity.getExecutionContext().getWorkflowClient()).searchAttributesRegistered();
     }
 
     /** What a path or URI names; a relative path would be another one for each worker. */
@@ -118,29 +110,27 @@ final class RequestActivitiesImpl implements RequestActivities {
     @Override
     public LabelResult publishLabels(StagedLabels staged) {
         return ActivityBoundary.call(progress -> {
-            LabelJob.Labelled published = labels.publish(staged);
+            LabelJob.Labelled published = RequestedLabels.publish(staged, storage, worker);
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.warnings());
-            new RunTracking(environment)
-                    .record(published.folder(), labels.config().storage(), summary)
-                    .ifPresent(warnings::add);
-            Location folder = Location.of(staged.opened().output());
-            return new LabelResult(
-                    summary.state(),
-                    summary.counts(),
-                    summary.failures(),
-                    warnings,
-                    folder.resolve(OutputNames.ANNOTATIONS).uri(),
-                    folder.resolve(OutputNames.SUMMARY).uri());
+            RunTracking tracking = new RunTracking(environment);
+            tracking.record(published.folder(), worker.storage(), summary).ifPresent(warnings::add);
+            String annotations =
+                    published.folder().resolve(OutputNames.ANNOTATIONS).uri();
+            String run = published.folder().resolve(OutputNames.SUMMARY).uri();
+            return new LabelResult(summary.state(), summary.counts(), summary.failures(), warnings, annotations, run);
         });
     }
 
     @Override
     public void discardLabels(OpenedLabels opened) {
-        ActivityBoundary.call(progress -> {
-            labels.discard(opened);
-            return opened;
-        });
+        ActivityBoundary.call(progress -> cleared(opened));
+    }
+
+    /** Removes what was staged of these labels. */
+    OpenedLabels cleared(OpenedLabels opened) {
+        storage.files().deleteAll(Location.of(opened.request().output()));
+        return opened;
     }
 
     @Override
@@ -148,45 +138,35 @@ final class RequestActivitiesImpl implements RequestActivities {
         return ActivityBoundary.call(progress -> {
             AssembleRequest asked = RequestReader.read(request, AssembleRequest.class);
             JobOutput output = place(asked.output());
-            return new AssemblyRequest(
-                    asked.name().orElseGet(output::name),
-                    asked.labels().stream().map(folder -> place(folder).uri()).toList(),
-                    ConfigLoader.ofRequest(asked.settings(), AssemblyConfig.DEFAULT)
-                            .assembly(),
-                    output.uri());
+            List<String> labels =
+                    asked.labels().stream().map(folder -> place(folder).uri()).toList();
+            FlowCutConfig config = ConfigLoader.ofRequest(asked.settings(), AssemblyConfig.DEFAULT);
+            return new AssemblyRequest(asked.name().orElseGet(output::name), labels, config.assembly(), output.uri());
         });
     }
 
     @Override
     public List<String> trackAssembly(Assembled made) {
         AssemblyRequest request = made.request();
-        return ActivityBoundary.call(progress -> new RunTracking(environment)
-                        .record(
-                                Location.of(request.output()),
-                                request.name(),
-                                made.result(),
-                                labels.config().with(request.config()),
-                                Instant.ofEpochMilli(made.startedMillis()))
-                        .stream()
-                        .toList());
+        FlowCutConfig config = worker.with(request.config());
+        Instant started = Instant.ofEpochMilli(made.startedMillis());
+        Optional<String> warning = ActivityBoundary.call(progress -> new RunTracking(environment)
+                .record(Location.of(request.output()), request.name(), made.result(), config, started));
+        return warning.stream().toList();
     }
 
     @Override
     public TrainingRequest openTraining(Object request) {
-        ActivityExecutionContext context = Activity.getExecutionContext();
         return ActivityBoundary.call(progress -> {
             TrainRequest asked = RequestReader.read(request, TrainRequest.class);
             JobOutput output = place(asked.output());
             new RunTracking(environment).artifactTrouble().ifPresent(log::warn);
+            String name = asked.name().orElseGet(output::name);
+            String dataset = place(asked.dataset()).uri();
+            TrainingConfig config = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
+                    .training();
             return new TrainingRequest(
-                    asked.name().orElseGet(output::name),
-                    place(asked.dataset()).uri(),
-                    output.uri(),
-                    ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
-                            .training(),
-                    asked.registerAs(),
-                    knowsAttributes(context),
-                    Optional.empty());
+                    name, dataset, output.uri(), config, asked.registerAs(), knowsAttributes(), Optional.empty());
         });
     }
 }

@@ -2,12 +2,11 @@ package io.flowcut.worker.request;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * A pipeline whose workers also understand the requests of other applications.
@@ -18,12 +17,9 @@ public record RequestPipeline(Pipeline pipeline, Map<String, String> environment
     @Override
     public Steps open(Storage storage, FlowCutConfig config) {
         Steps steps = pipeline.open(storage, config);
-        RequestedLabels labels = new RequestedLabels(storage, config);
-        RequestActivitiesImpl requests = new RequestActivitiesImpl(labels, environment);
-        List<Object> activities = Stream.concat(
-                        steps.activities().stream(),
-                        Stream.of(requests, new SelfTrainActivitiesImpl(requests, labels, environment)))
-                .toList();
+        RequestActivitiesImpl requests = new RequestActivitiesImpl(storage, config, environment);
+        List<Object> activities = new ArrayList<>(steps.activities());
+        activities.addAll(List.of(requests, new SelfTrainActivitiesImpl(requests)));
         return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
     }
 }

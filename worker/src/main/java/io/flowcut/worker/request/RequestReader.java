@@ -2,11 +2,14 @@ package io.flowcut.worker.request;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonMappingException.Reference;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.stream.Collectors;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /** Reads requests that were written by hand, or by a program in any language, and says in one line what is wrong with one. */
@@ -33,21 +36,14 @@ final class RequestReader {
             return known;
         }
         if (cause instanceof UnrecognizedPropertyException unknown) {
-            return FlowCutException.config(
-                    unknown.getPropertyName() + ": unknown; a request may have "
-                            + unknown.getKnownPropertyIds().stream()
-                                    .map(String::valueOf)
-                                    .sorted()
-                                    .collect(Collectors.joining(", ")),
-                    thrown);
+            Set<String> names = new TreeSet<>();
+            unknown.getKnownPropertyIds().forEach(name -> names.add(name.toString()));
+            String allowed = "a request may have " + String.join(", ", names);
+            return FlowCutException.config(unknown.getPropertyName() + ": unknown; " + allowed, thrown);
         }
-        String place = cause instanceof JsonMappingException mapping
-                        && !mapping.getPath().isEmpty()
-                ? mapping.getPath().get(0).getFieldName()
-                : "request";
-        return FlowCutException.config(
-                place
-                        + ": not of the right kind; expected such as {\"inputs\": [\"/videos\"], \"output\": \"/labels\"}",
-                thrown);
+        List<Reference> path = cause instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
+        String place = path.isEmpty() ? "request" : path.get(0).getFieldName();
+        String example = "{\"inputs\": [\"/videos\"], \"output\": \"/labels\"}";
+        return FlowCutException.config(place + ": not of the right kind; expected such as " + example, thrown);
     }
 }

@@ -1,6 +1,7 @@
 package io.flowcut.worker.request;
 
 import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -10,6 +11,7 @@ import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelComparison;
 import io.flowcut.worker.run.LearningInputs;
+import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
@@ -21,7 +23,7 @@ import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.config.TrainingConfig;
-import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainActivities;
@@ -31,6 +33,7 @@ import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,87 +41,82 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Divides the request of a self-training among its stages, and does what lies between them. */
-final class SelfTrainActivitiesImpl implements SelfTrainActivities {
+record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTrainActivities {
     /** The sections that hold for the model's labels as well. The others say how objects are found or named, which the model has learned. */
     private static final Set<String> INHERITED = Set.of("footage", "chunk", "dataset", "crf", "matching", "prediction");
 
     /** The same for every run, so that the next one clears what a killed one has staged. */
     private static final String STAGING = "self-training";
 
-    private final RequestActivitiesImpl requests;
-    private final RequestedLabels labels;
-    private final Map<String, String> environment;
-
-    /** @param environment variables to take the tracking server from */
-    SelfTrainActivitiesImpl(RequestActivitiesImpl requests, RequestedLabels labels, Map<String, String> environment) {
-        this.requests = requests;
-        this.labels = labels;
-        this.environment = environment;
+    /** A request that was read; {@code job} is the id by which its output folder is known as its own. */
+    private record Asked(SelfTrainRequest request, PipelineConfig pipeline, Location output, String name, String job) {
+        LabelRequest labelsInto(Location folder) {
+            return new LabelRequest(
+                    request.inputs(), uri(folder), labelling(pipeline), Optional.of(name), /* replace= */ true);
+        }
     }
+
+    /**
+     * Where the stages lie, and what they begin with.
+     *
+     * @param inherited the settings that those of the model's labels come from
+     */
+    private record Layout(
+            Location root, OpenedLabels first, PipelineConfig inherited, Optional<OpenedLabels> learning) {}
 
     @Override
     public Stages openSelfTraining(Object request) {
-        return ActivityBoundary.call(progress -> {
-            SelfTrainRequest asked = RequestReader.read(request, SelfTrainRequest.class);
-            FlowCutConfig config = ConfigLoader.ofRequest(
-                    asked.settings(), PipelineConfig.DEFAULT, AssemblyConfig.DEFAULT, TrainingConfig.DEFAULT);
-            config.training().checkSizes();
-            Map<String, Object> settings = ConfigLoader.asRequest(config);
-            JobOutput output = RequestActivitiesImpl.place(asked.output());
-            boolean learns = config.pipeline().prompts().learn();
-            if (learns && config.pipeline().prediction().named()) {
-                throw FlowCutException.config(
-                        "prediction.model: cannot be combined with learning; network.weights names a model to start from");
-            }
-            JobOutput root = learns ? new JobOutput(output.place().resolve(OutputNames.LEARNED)) : output;
-            String name = asked.name().orElseGet(output::name);
-            String job = WorkflowIds.selfTraining(name, asked.inputs(), output.uri(), settings);
-            if (!asked.replace()) {
-                Stream<Location> folders = learns
-                        ? Stream.of(output.place().resolve(OutputNames.MASKS))
-                        : Stream.of(SelfTrainStage.values())
-                                .map(stage -> output.place().resolve(stage.folder()));
-                requireFree(root.place(), folders.toList(), job);
-            }
-            LabelRequest labelling = new LabelRequest(
-                    asked.inputs(),
-                    learns ? output.uri() : uri(root, SelfTrainStage.LABEL),
-                    labelling(config.pipeline()),
-                    Optional.of(name),
-                    /* replace= */ true);
-            Optional<LearningInputs.Found> learning =
-                    learns ? Optional.of(requests.openToLearn(labelling, STAGING, progress)) : Optional.empty();
-            OpenedLabels first = learning.map(LearningInputs.Found::given)
-                    .orElseGet(() -> requests.open(labelling, STAGING, progress));
-            labels.discard(first);
-            labels.storage()
-                    .files()
-                    .write(
-                            root.place().resolve(OutputNames.SELF_TRAINING),
-                            out -> out.write(job.getBytes(StandardCharsets.UTF_8)));
-            String dataset = uri(root, SelfTrainStage.ASSEMBLE);
-            return new Stages(
-                    name,
-                    root.uri(),
-                    job,
-                    settings,
-                    first,
-                    new AssembleRequest(
-                            List.of(first.output()),
-                            dataset,
-                            assembly(config, first.request().videos()),
-                            Optional.of(name)),
-                    new TrainingRequest(
-                            name,
-                            dataset,
-                            uri(root, SelfTrainStage.TRAIN),
-                            config.training(),
-                            asked.registerAs(),
-                            first.request().searchAttributes(),
-                            Optional.empty()),
-                    prediction(learns ? first.request().config() : config.pipeline(), root.place()),
-                    learning.map(LearningInputs.Found::all));
-        });
+        return ActivityBoundary.call(progress -> open(RequestReader.read(request, SelfTrainRequest.class), progress));
+    }
+
+    private Stages open(SelfTrainRequest request, StepProgress progress) {
+        FlowCutConfig config = ConfigLoader.ofRequest(
+                request.settings(), PipelineConfig.DEFAULT, AssemblyConfig.DEFAULT, TrainingConfig.DEFAULT);
+        config.training().checkSizes();
+        Map<String, Object> settings = ConfigLoader.asRequest(config);
+        JobOutput output = RequestActivitiesImpl.place(request.output());
+        String name = request.name().orElseGet(output::name);
+        String job = WorkflowIds.selfTraining(name, request.inputs(), output.uri(), settings);
+        Asked asked = new Asked(request, config.pipeline(), output.place(), name, job);
+        Layout layout =
+                config.pipeline().prompts().learn() ? ofLearning(asked, progress) : ofSelfTraining(asked, progress);
+
+        Location root = layout.root();
+        OpenedLabels first = requests.cleared(layout.first());
+        files().write(root.resolve(OutputNames.SELF_TRAINING), out -> out.write(job.getBytes(StandardCharsets.UTF_8)));
+        String dataset = uri(root.resolve(SelfTrainStage.ASSEMBLE.folder()));
+        Map<String, Object> filters = assembly(config, first.request().videos());
+        AssembleRequest assembly = new AssembleRequest(List.of(first.output()), dataset, filters, Optional.of(name));
+        String model = uri(root.resolve(SelfTrainStage.TRAIN.folder()));
+        boolean attributes = first.request().searchAttributes();
+        TrainingRequest training = new TrainingRequest(
+                name, dataset, model, config.training(), request.registerAs(), attributes, Optional.empty());
+        PipelineConfig prediction = prediction(layout.inherited(), root);
+        return new Stages(name, uri(root), job, settings, first, assembly, training, prediction, layout.learning());
+    }
+
+    /** Each stage has a folder in the output folder. */
+    private Layout ofSelfTraining(Asked asked, StepProgress progress) {
+        Location root = asked.output();
+        requireFree(asked, root, Stream.of(SelfTrainStage.values()).map(SelfTrainStage::folder));
+        OpenedLabels first =
+                requests.open(asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder())), STAGING, progress);
+        return new Layout(root, first, asked.pipeline(), Optional.empty());
+    }
+
+    /** The output folder gets the model's labels, and the other stages lie below it. The first labels are the few frames to learn from. */
+    private Layout ofLearning(Asked asked, StepProgress progress) {
+        if (asked.pipeline().prediction().named()) {
+            throw FlowCutException.config(
+                    "prediction.model: cannot be combined with learning; network.weights names a model to start from");
+        }
+        Location root = asked.output().resolve(OutputNames.LEARNED);
+        requireFree(asked, root, Stream.of(OutputNames.MASKS));
+        LabelRequest all = asked.labelsInto(asked.output());
+        RequestedLabels labels = new RequestedLabels(all, STAGING, requests.preparation(progress));
+        LearningInputs.Found found =
+                new LearningInputs(labels, requests.worker()).open(RequestActivitiesImpl.settings(all));
+        return new Layout(root, found.given(), found.given().request().config(), Optional.of(found.all()));
     }
 
     private static Map<String, Object> labelling(PipelineConfig config) {
@@ -127,22 +125,26 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
         return settings;
     }
 
-    private static String uri(JobOutput root, SelfTrainStage stage) {
-        return new JobOutput(root.place().resolve(stage.folder())).uri();
+    private static String uri(Location folder) {
+        return new JobOutput(folder).uri();
     }
 
-    private void requireFree(Location root, List<Location> folders, String job) {
-        FileSystem files = labels.storage().files();
-        boolean own = files.read(root.resolve(OutputNames.SELF_TRAINING))
-                .filter(owner -> job.equals(new String(owner, StandardCharsets.UTF_8)))
-                .isPresent();
-        for (Location folder : own ? List.<Location>of() : folders) {
-            files.list(folder, entry -> {
+    private FileSystem files() {
+        return requests.storage().files();
+    }
+
+    /** @param outputs names of the folders in the output folder that are written over */
+    private void requireFree(Asked asked, Location root, Stream<String> outputs) {
+        byte[] job = asked.job().getBytes(StandardCharsets.UTF_8);
+        Location owner = root.resolve(OutputNames.SELF_TRAINING);
+        if (asked.request().replace() || Arrays.equals(job, files().read(owner).orElse(new byte[0]))) {
+            return;
+        }
+        String taken = ": holds the output of another run; name another folder, or give \"replace\": true";
+        for (Location folder : outputs.map(asked.output()::resolve).toList()) {
+            files().list(folder, entry -> {
                 if (!entry.location().name().startsWith(".")) {
-                    throw new FlowCutException(
-                            ErrorType.CONFIG,
-                            folder
-                                    + ": holds the output of another run; name another folder, or give \"replace\": true");
+                    throw FlowCutException.config(folder + taken);
                 }
             });
         }
@@ -151,9 +153,9 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
     /** The model is to label these very videos, so it sees all of them where there are few. Only further rounds need a validation. */
     private static Map<String, Object> assembly(FlowCutConfig config, int videos) {
         Map<String, Object> settings = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config.assembly()));
-        if ((videos * AssemblyConfig.DEFAULT.valShare() < 1
-                        || config.pipeline().prompts().learn())
-                && config.training().rounds().count() <= RoundsConfig.DEFAULT.count()) {
+        boolean few = videos * AssemblyConfig.DEFAULT.valShare() < 1
+                || config.pipeline().prompts().learn();
+        if (few && config.training().rounds().count() <= RoundsConfig.DEFAULT.count()) {
             settings.putIfAbsent("assembly.valShare", 0);
         }
         return settings;
@@ -164,44 +166,43 @@ final class SelfTrainActivitiesImpl implements SelfTrainActivities {
         settings.keySet()
                 .removeIf(key -> !INHERITED.contains(key.substring(0, key.indexOf('.')))
                         && !(first.prompts().learn() && key.startsWith("prompts.")));
-        settings.put(
-                "prediction.model",
-                root.resolve(SelfTrainStage.TRAIN.folder()).resolve("model").toString());
+        Location model = root.resolve(SelfTrainStage.TRAIN.folder()).resolve("model");
+        settings.put("prediction.model", model.toString());
         return ConfigLoader.ofRequest(settings, PipelineConfig.DEFAULT).pipeline();
     }
 
     @Override
     public TrainingRequest openLearning(Stages stages, AssembleResult dataset) {
-        return ActivityBoundary.call(progress -> new WarmStart(labels.storage().files(), Location.of(stages.output()))
-                .process(stages.training(), dataset.digest()));
+        return ActivityBoundary.call(progress ->
+                new WarmStart(files(), Location.of(stages.output())).process(stages.training(), dataset.digest()));
     }
 
     @Override
     public OpenedLabels openPrediction(Stages stages) {
         return ActivityBoundary.call(progress -> {
-            LabelRequest asked = new LabelRequest(
-                    List.of(stages.labels().output()),
-                    stages.folder(SelfTrainStage.PREDICT),
-                    Map.of(),
-                    Optional.of(stages.name() + (stages.learning().isPresent() ? "" : "-predicted")),
-                    /* replace= */ true);
-            OpenedLabels opened = labels.openAgain(
-                    stages.learning().orElse(stages.labels()).request(), asked, stages.prediction(), STAGING);
-            labels.discard(opened);
-            return opened;
+            OpenedLabels first = stages.labels();
+            Optional<String> name =
+                    Optional.of(stages.name() + (stages.learning().isPresent() ? "" : "-predicted"));
+            String folder = stages.folder(SelfTrainStage.PREDICT);
+            LabelRequest asked = new LabelRequest(List.of(first.output()), folder, Map.of(), name, /* replace= */ true);
+            DatasetRequest videos = stages.learning().orElse(first).request();
+            Preparation preparation =
+                    new Preparation(requests.storage(), videos.searchAttributes(), progress, note -> {});
+            return requests.cleared(
+                    new RequestedLabels(asked, STAGING, preparation).openAgain(videos, stages.prediction()));
         });
     }
 
     @Override
     public Comparison compareLabels(Stages stages) {
-        return ActivityBoundary.call(progress ->
-                new LabelComparison(labels.config(), labels.storage(), Location.of(stages.output())).write(progress));
+        return ActivityBoundary.call(
+                progress -> new LabelComparison(requests.worker(), requests.storage(), Location.of(stages.output()))
+                        .write(progress));
     }
 
     @Override
     public Tracked trackSelfTraining(StagesReached reached) {
-        return ActivityBoundary.call(
-                progress -> new SelfTrainingRun(environment, labels.storage().files(), reached)
-                        .bringUpToDate(() -> progress.finished(0)));
+        return ActivityBoundary.call(progress -> new SelfTrainingRun(requests.environment(), files(), reached)
+                .bringUpToDate(() -> progress.finished(0)));
     }
 }

@@ -4,12 +4,12 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
@@ -18,6 +18,7 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -25,11 +26,12 @@ import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -77,10 +79,9 @@ public final class CorrectedOutput {
      * @throws FlowCutException of type BadInput when a folder of this machine is no output of a labelling; nothing is made in it then
      */
     public static Storage storage(FlowCutConfig config, String out) {
-        Optional<Path> root = Location.of(out).path();
-        if (root.isPresent()
-                && Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT)
-                        .noneMatch(name -> Files.isRegularFile(root.get().resolve(name)))) {
+        Path folder = Location.of(out).path().orElse(null);
+        Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT);
+        if (folder != null && signs.map(folder::resolve).noneMatch(Files::isRegularFile)) {
             throw badInput(out, "no run.json there; expected the output folder of flowcut label");
         }
         return new Storage(Job.store(config.storage(), out));
@@ -97,28 +98,29 @@ public final class CorrectedOutput {
 
     /** @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing */
     public Start start() {
-        return read(journal, Start.class).orElseGet(() -> {
-            Location file = root.resolve(OutputNames.SUMMARY);
-            JsonNode summary = read(file, JsonNode.class).orElseThrow(() -> badInput(file, "no such file"));
-            return new Start(
-                    summary,
-                    new StoredLabels(storage)
-                            .find(root.uri(), summary)
-                            .orElseThrow(() -> badInput(
-                                    out,
-                                    "the artifacts of its labels are not there; run flowcut label again, or name their store with"
-                                            + " --set storage.uri=...")));
+        return read(storage.files(), journal, Start.class).orElseGet(() -> {
+            JsonNode summary = summary(storage.files(), root, JsonNode.class);
+            String missing =
+                    "the artifacts of its labels are not there; run flowcut label again, or name their store with"
+                            + " --set storage.uri=...";
+            Optional<ArtifactRef> found = new StoredLabels(storage).find(root, summary);
+            return new Start(summary, found.orElseThrow(() -> badInput(out, missing)));
         });
     }
 
-    private <T> Optional<T> read(Location file, Class<T> type) {
-        return storage.files().read(file).map(content -> {
-            try {
-                return Json.COMPACT.readValue(content, type);
-            } catch (IOException e) {
-                throw badInput(file, "not that of flowcut label: " + e.getMessage());
-            }
-        });
+    /** Reads run.json of an output folder. */
+    static <T> T summary(FileSystem files, Location folder, Class<T> type) {
+        Location file = folder.resolve(OutputNames.SUMMARY);
+        return read(files, file, type).orElseThrow(() -> badInput(file, "no such file"));
+    }
+
+    private static <T> Optional<T> read(FileSystem files, Location file, Class<T> type) {
+        byte[] content = files.read(file).orElse(null);
+        try {
+            return content == null ? Optional.empty() : Optional.ofNullable(Json.COMPACT.readValue(content, type));
+        } catch (IOException e) {
+            throw badInput(file, "not that of flowcut label: " + e.getMessage());
+        }
     }
 
     /** The corrections as they are stored now. */
@@ -195,13 +197,12 @@ public final class CorrectedOutput {
                 Report report,
                 Consumer<Runnable> replacing) {
             // The warning about the parts of a long video comes from assembling it.
-            List<String> warned = start.summary()
-                    .path("warnings")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .filter(warning -> warning.contains(OutputNames.ANNOTATIONS))
-                    .map(warning -> warning.split(": ", 2)[0])
-                    .toList();
+            Set<String> warned = new HashSet<>();
+            for (JsonNode warning : start.summary().path("warnings")) {
+                if (warning.asText().contains(OutputNames.ANNOTATIONS)) {
+                    warned.add(warning.asText().split(": ", 2)[0]);
+                }
+            }
             write(start, checked, changed, changed.or(video -> warned.contains(video.videoId())), report, replacing);
         }
 
@@ -213,6 +214,7 @@ public final class CorrectedOutput {
                 Report report,
                 Consumer<Runnable> replacing) {
             FlowCutConfig settings = settings(start);
+            PipelineConfig pipeline = settings.pipeline();
             ArtifactStore store = storage.artifacts();
             String labelledBy = start.summary().path("labelledBy").asText();
             FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
@@ -224,27 +226,17 @@ public final class CorrectedOutput {
                         name -> root.path().flatMap(local -> storage.files().read(root.resolve(name)));
                 for (VideoResult video : new Outcomes(store).labelled(start.found())) {
                     if (changed.test(video)) {
-                        new MaskExport(store, names)
-                                .process(
-                                        checked.apply(video, settings.pipeline().matching()),
-                                        output,
-                                        earlierMask,
-                                        frames -> {});
+                        VideoResult corrected = checked.apply(video, pipeline.matching());
+                        new MaskExport(store, names).process(corrected, output, earlierMask, frames -> {});
                         masks.add(OutputNames.MASKS + "/" + video.videoId());
                     }
                 }
-                EarlierLabels earlier = new EarlierLabels(staging, root, start.found(), checked, assembled);
-                earlier.leaveOut(checked);
-                AssembleRequest request =
-                        new AssembleRequest(start.name(), start.found(), settings.pipeline(), staging.uri());
-                DatasetResult result = earlier.complete(
-                        request,
-                        new DatasetAssembly(store, earlier.names(names))
-                                .process(request, labelledBy, output, checked, videos -> {}));
+                EarlierLabels earlier = new EarlierLabels(staging, start.found(), checked, assembled);
+                AssembleRequest request = new AssembleRequest(start.name(), start.found(), pipeline, staging.uri());
+                DatasetResult result = earlier.assemble(request, labelledBy, output, names);
                 replacing.accept(() -> staging.publish(masks, result));
-                Duration taken = Duration.ofMillis(
-                        Math.round(1000 * start.summary().path("seconds").asDouble()));
-                Instant ended = start.started().plus(taken);
+                double seconds = start.summary().path("seconds").asDouble();
+                Instant ended = start.started().plusMillis(Math.round(1000 * seconds));
                 SummaryWriter summary = new SummaryWriter(staging, start.name(), settings, labelledBy);
                 if (report == Report.WRITTEN) {
                     summary.write(result, start.started(), ended);

@@ -8,8 +8,10 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.VisSplice;
+import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.ClassCounts;
@@ -37,27 +39,22 @@ import java.util.function.Predicate;
  * from the earlier files, which gives the same bytes in a fraction of the time.
  */
 final class EarlierLabels {
-
     private final FileSystem files;
     private final ArtifactStore store;
     private final Location root;
+    private final CheckedTracks checked;
 
     /** With their corrections, by id. Empty where the earlier files cannot be trusted. */
     private final Map<String, VideoResult> kept = new HashMap<>();
 
     /** @param found how the videos ended, before any correction */
-    EarlierLabels(
-            RunFolder.Staging outputs,
-            Location root,
-            ArtifactRef found,
-            CheckedTracks checked,
-            Predicate<VideoResult> changed) {
+    EarlierLabels(RunFolder.Staging outputs, ArtifactRef found, CheckedTracks checked, Predicate<VideoResult> changed) {
         files = outputs.storage().files();
         store = outputs.storage().artifacts();
-        this.root = root;
-        Location manifest = root.resolve(OutputNames.RUN);
-        Optional<RunManifest> run = files.read(manifest)
-                .flatMap(content -> RunManifest.read(manifest.toString(), content))
+        root = outputs.folder().root();
+        this.checked = checked;
+        Optional<RunManifest> run = new StoredLabels(files, store)
+                .beside(root)
                 .filter(one -> one.references().size() == 2 && outputs.hasPublished(one.digest()));
         if (run.isEmpty()) {
             return;
@@ -70,10 +67,10 @@ final class EarlierLabels {
         }
         now.forEach((id, video) -> {
             VideoResult published = after.get(id);
+            VideoResult earlier = Objects.requireNonNull(before.get(id));
             if (published != null
                     && !changed.test(video)
-                    && video.tracks()
-                            .equals(Objects.requireNonNull(before.get(id)).tracks())
+                    && video.tracks().equals(earlier.tracks())
                     && (checked.has(video.info()) || video.tracks().equals(published.tracks()))) {
                 kept.put(id, with(video, published, published.tracks(), published.segments()));
             }
@@ -95,29 +92,27 @@ final class EarlierLabels {
                 tracks, segments, counts.maskCount(), counts.trackCount(), counts.segmentCount(), video.naming());
     }
 
-    /** Makes corrections give each kept video its counts and no masks. */
-    void leaveOut(CheckedTracks checked) {
+    /** Stages the label files. A kept video is assembled with its counts alone, and is not opened. */
+    DatasetResult assemble(AssembleRequest request, String labelledBy, OutputFolder output, FrameNames all) {
         if (!kept.isEmpty()) {
             ArtifactRef none = JsonLines.store(store, List.of());
-            checked.standIn(
-                    video -> Optional.ofNullable(kept.get(video.videoId())).map(one -> with(one, one, none, none)));
+            checked.standIn(video -> kept(video).map(one -> with(one, one, none, none)));
         }
+        FrameNames names = video ->
+                kept.containsKey(video.source().videoId()) ? Collections.nCopies(video.frames(), "") : all.of(video);
+        DatasetResult staged =
+                new DatasetAssembly(store, names).process(request, labelledBy, output, checked, videos -> {});
+        return kept.isEmpty() ? staged : complete(request, staged);
     }
 
-    /** Names that open no kept video. */
-    FrameNames names(FrameNames all) {
-        return video ->
-                kept.containsKey(video.source().videoId()) ? Collections.nCopies(video.frames(), "") : all.of(video);
+    private Optional<VideoResult> kept(VideoResult video) {
+        return Optional.ofNullable(kept.get(video.videoId()));
     }
 
     /** Puts the kept videos into the files that were staged without them. */
-    DatasetResult complete(AssembleRequest request, DatasetResult staged) {
-        if (kept.isEmpty()) {
-            return staged;
-        }
+    private DatasetResult complete(AssembleRequest request, DatasetResult staged) {
         Outcomes outcomes = new Outcomes(store);
-        ArtifactRef corrected =
-                outcomes.replace(staged.outcomes(), video -> Optional.ofNullable(kept.get(video.videoId())));
+        ArtifactRef corrected = outcomes.replace(staged.outcomes(), this::kept);
         List<String> ids = new ArrayList<>();
         outcomes.labelled(corrected).forEach(video -> ids.add(video.videoId()));
         MessageDigest digest = Sha256.begin();

@@ -41,11 +41,7 @@ public record GenerateRun(IntConsumer finished) {
 
     private static final String FRAMES = "frames";
 
-    /**
-     * Writes all of it.
-     *
-     * @throws FlowCutException of type Storage when the folder holds a run or frames already, or cannot be written
-     */
+    /** @throws FlowCutException of type Storage when the folder holds frames or a run already, or cannot be written */
     public RunSummary run(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
         Instant started = Instant.now();
         if (Files.exists(out.resolve(FRAMES)) || Files.exists(out.resolve(OutputNames.SUMMARY))) {

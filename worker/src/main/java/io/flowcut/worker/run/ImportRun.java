@@ -4,9 +4,11 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CvatImport;
+import io.flowcut.activities.formats.labels.CvatTask;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleBiFunction;
 
 /**
  * Takes tracks that people corrected into an output folder, and writes its labels anew.
@@ -56,41 +60,33 @@ public record ImportRun(FlowCutConfig config, String out) {
                             || output.settings(start).pipeline().classes().enabled()
                             || (given.classes().isEmpty() && checked.classes().size() > 1);
             CvatImport file = given.with(CvatImport.Option.NAMED_TRACKS, named);
-            TaskVideos taskVideos = new TaskVideos(
-                    file,
-                    out,
-                    videos,
-                    (task, video) -> file.evidence(task, VideoTracks.read(store, video), checked.of(video.info())));
+            ToDoubleBiFunction<CvatTask, VideoResult> evidence =
+                    (task, video) -> file.evidence(task, VideoTracks.read(store, video), checked.of(video.info()));
+            List<String> otherTasks = new ArrayList<>();
             List<Imported> imported = new ArrayList<>();
             Set<String> corrected = new HashSet<>();
             boolean classes = !file.classes().isEmpty() && checked.putClasses(file.classes());
-            taskVideos.find(wanted).forEach(one -> {
+            for (var one : new TaskVideos(out, videos, evidence).find(file.tasks(), wanted, otherTasks::add)) {
                 VideoResult video = Objects.requireNonNull(videos.get(one.video()));
+                VideoInfo info = video.info();
+                VideoTracks found = VideoTracks.read(store, video);
                 CvatImport.Result changes = file.compare(
-                        one.task(),
-                        VideoTracks.read(store, video),
-                        checked.of(video.info()),
-                        checked.ofOtherParts(video.info()),
-                        wanted.isPresent());
+                        one.task(), found, checked.of(info), checked.ofOtherParts(info), wanted.isPresent());
                 imported.add(new Imported(one.video(), changes));
                 changes.corrections().ifPresent(corrections -> {
-                    checked.put(Map.of(video.info(), corrections));
-                    corrected.add(video.info().digest());
+                    checked.put(Map.of(info, corrections));
+                    corrected.add(info.digest());
                 });
-            });
+            }
             if (!corrected.isEmpty() || classes || unfinished) {
                 output.requireVideos(start);
                 writer.begin(start);
-                writer.publish(
-                        start,
-                        checked,
-                        video -> unfinished
-                                ? checked.has(video.info())
-                                : corrected.contains(video.info().digest()));
+                Predicate<VideoInfo> changed = unfinished ? checked::has : info -> corrected.contains(info.digest());
+                writer.publish(start, checked, video -> changed.test(video.info()));
                 writer.end();
             }
             List<String> left = new ArrayList<>(file.unread());
-            left.addAll(taskVideos.left());
+            left.addAll(otherTasks);
             if (!file.droppedLabels().isEmpty()) {
                 left.add("the labels " + String.join(", ", file.droppedLabels())
                         + " are not kept; import the file with --classes to keep them as classes");

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -43,23 +42,15 @@ final class InputState {
 
     /** The digests for the request of a labelling, an assembly or a training, by the names of their memos. */
     static Map<String, String> of(Object request, Storage storage) {
-        return Map.of(
-                Memos.INPUTS, digest(storage, state -> state.addInputs(request)),
-                Memos.MODELS, digest(storage, state -> state.addModels(request)));
-    }
-
-    private static String digest(Storage storage, Consumer<InputState> add) {
         InputState state = new InputState(storage);
         try {
-            add.accept(state);
-            state.collect();
-            return state.digest.hex();
+            return Map.of(Memos.INPUTS, state.ofInputs(request), Memos.MODELS, state.ofModels(request));
         } finally {
             state.threads.shutdownNow();
         }
     }
 
-    private void addModels(Object request) {
+    private String ofModels(Object request) {
         List<String> models = List.of();
         if (request instanceof DatasetRequest labelling) {
             PipelineConfig config = labelling.config();
@@ -75,11 +66,13 @@ final class InputState {
         }
         // A name without a slash is one in the model cache of the workers, which cannot be seen from here.
         models.stream().filter(name -> name.contains("/")).map(Location::of).forEach(this::add);
+        collect();
+        return digest.hex();
     }
 
-    private void addInputs(Object request) {
+    private String ofInputs(Object request) {
         if (request instanceof DatasetRequest labelling) {
-            LabelJob.forEachVideo(storage, labelling, video -> add(Location.of(video.uri())));
+            Preparation.forEachVideo(storage, labelling, video -> add(Location.of(video.uri())));
         } else if (request instanceof AssemblyRequest assembly) {
             assembly.labels().forEach(this::addLabels);
         } else if (request instanceof TrainingRequest training) {
@@ -88,6 +81,8 @@ final class InputState {
         } else if (request instanceof SelfTrainRequest selfTraining) {
             digest.text(selfTraining.registerAs().orElse(""));
         }
+        collect();
+        return digest.hex();
     }
 
     /** An output of a labelling, or an annotated dataset. */

@@ -23,6 +23,7 @@ import io.temporal.common.Priority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,7 +32,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,11 +48,7 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
     private static final long LOOK_MILLISECONDS = 50;
     private static final long TICK_NANOSECONDS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * What is special about a kind of job.
-     *
-     * @param <T> what the caller gets
-     */
+    /** What is special about a kind of job, whose caller gets a {@code T}. */
     public interface Kind<T> {
         /** Checks what the job needs, and says what the service is asked to do. */
         Submission<?, T> submission(Opened job);
@@ -82,7 +78,7 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
 
         /** URI of the output folder. */
         String output() {
-            return staging.folder().uri();
+            return staging.folder().root().uri();
         }
 
         /** The settings of labelling, once it is known that this process has their models. */
@@ -92,26 +88,25 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
             return config.pipeline();
         }
 
-        /** Whether the service knows our search attributes. */
-        boolean searchAttributes() {
-            return service.durable() && new ServiceSetup(service.client()).searchAttributesRegistered();
+        Preparation preparation() {
+            boolean attributes = service.durable() && new ServiceSetup(service.client()).searchAttributesRegistered();
+            return new Preparation(storage(), attributes, staging.progress(), notes);
         }
     }
 
     /**
      * A workflow to be started, and what is done with its result.
      *
-     * @param id same for the same request
-     * @param options with what Temporal's UI and lists of workflows show of it
+     * @param options with its id, and with what Temporal's UI and lists of workflows show of it
      * @param finish publishes the outputs, unless the workers have written them to their place
      */
     public record Submission<R, T>(
-            Class<?> workflow,
-            String id,
-            Object request,
-            WorkflowOptions options,
-            Class<R> result,
-            Function<R, T> finish) {}
+            JobKind kind, Object request, WorkflowOptions options, Class<R> result, Function<R, T> finish) {
+        /** The same for the same request. */
+        public String id() {
+            return options.getWorkflowId();
+        }
+    }
 
     /** Is told how a job comes on. */
     public interface Listener {
@@ -140,11 +135,12 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
         LocalProgress local = new LocalProgress(listener::note);
         AtomicReference<@Nullable String> diskFull = new AtomicReference<>();
         try (RunFolder folder = RunFolder.open(kind.folder(out), config.storage())) {
-            listener.opened(folder.own());
+            listener.opened(folder.local().resolve(OutputNames.OWN));
             // They load while the service starts.
             NativeLibraries.begin();
             try (TemporalService service = services.get();
-                    Storage storage = new Storage(store(service, config, out));
+                    Storage storage =
+                            new Storage(service.durable() ? config.storage().shared() : store(config.storage(), out));
                     RunFolder.Staging staging = folder.stage(storage, local.progress());
                     Steps steps = pipeline.open(storage, config);
                     FlowCutWorker worker = new FlowCutWorker(service.client(), config.worker(), steps, diskFull::set)) {
@@ -158,8 +154,18 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
     private <R, T> Optional<T> work(
             Opened job, Submission<R, T> submission, FlowCutWorker worker, LocalProgress local, Runnable check) {
         worker.start();
-        submit(job.service(), job.storage(), submission);
-        Optional<R> result = follow(job.service(), submission.id(), submission.result(), listener, stop, check);
+        String id = submission.id();
+        Jobs.Submitted state = new Jobs(job.service().client())
+                .submit(submission, job.storage(), Priority.getDefaultInstance(), Jobs.Existing.RUN_AGAIN);
+        if (state == Jobs.Submitted.RUNNING) {
+            listener.note("goes on with job " + id + ", which is at work already");
+        } else if (job.service().durable()) {
+            listener.note("job " + id + "; flowcut status, pause, resume and cancel take this id");
+        } else {
+            listener.note("embedded Temporal service: the run ends with this process, finished steps stay in the"
+                    + " artifact store, and the same command resumes");
+        }
+        Optional<R> result = follow(job.service(), id, submission.result(), listener, stop, check);
         if (result.isEmpty()) {
             Duration grace = Duration.ofSeconds(job.config().worker().gracePeriod());
             boolean drained = worker.drain(grace) == FlowCutWorker.Drained.FINISHED;
@@ -174,15 +180,9 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
     /** The user is there to make room, so minutes of retries would only hide the cause. */
     private static void failIfFull(@Nullable String message) {
         if (message != null) {
-            throw new FlowCutException(
-                    ErrorType.STORAGE,
-                    message + "; when there is room, the same command resumes from what is finished");
+            String remedy = "; when there is room, the same command resumes from what is finished";
+            throw new FlowCutException(ErrorType.STORAGE, message + remedy);
         }
-    }
-
-    /** On a service that outlives this process the store that all workers share, else one that the output may hold. */
-    private static StorageOptions store(TemporalService service, FlowCutConfig config, String out) {
-        return service.durable() ? config.storage().shared() : store(config.storage(), out);
     }
 
     /**
@@ -192,9 +192,8 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
      */
     public static StorageOptions store(StorageConfig config, String out) {
         Location folder = Location.of(out);
-        if (config.uri().isBlank()
-                && Stream.of(SelfTrainStage.LABEL, SelfTrainStage.PREDICT)
-                        .anyMatch(stage -> stage.folder().equals(folder.name()))) {
+        List<String> stages = List.of(SelfTrainStage.LABEL.folder(), SelfTrainStage.PREDICT.folder());
+        if (config.uri().isBlank() && stages.contains(folder.name())) {
             try (AnyFiles files = new AnyFiles(config.options(""))) {
                 if (files.stat(folder.resolve(OutputNames.STORE_ABOVE)).isPresent()) {
                     return config.options(defaultStore(folder.parent().toString()));
@@ -207,20 +206,6 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
     /** Where the store lies that an output folder has of its own. */
     public static String defaultStore(String out) {
         return RunFolder.root(out) + "/" + OutputNames.ARTIFACTS;
-    }
-
-    private void submit(TemporalService service, Storage storage, Submission<?, ?> submission) {
-        String id = submission.id();
-        if (new Jobs(service.client())
-                        .submit(submission, storage, Priority.getDefaultInstance(), Jobs.Existing.RUN_AGAIN)
-                == Jobs.Submitted.RUNNING) {
-            listener.note("goes on with job " + id + ", which is at work already");
-        } else if (service.durable()) {
-            listener.note("job " + id + "; flowcut status, pause, resume and cancel take this id");
-        } else {
-            listener.note("embedded Temporal service: the run ends with this process, finished steps stay in the"
-                    + " artifact store, and the same command resumes");
-        }
     }
 
     /**

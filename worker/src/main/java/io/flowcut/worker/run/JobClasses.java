@@ -1,9 +1,11 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.base.storage.FileSystem;
+import static io.flowcut.workflows.error.FlowCutException.badInput;
+
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.classes.CropFiles;
 import io.flowcut.activities.classes.ExampleFolder;
@@ -22,10 +24,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the classes, phrases and examples that the settings name into the store, before a job begins. Its id then follows their content. */
 final class JobClasses {
+    private static final Logger LOG = LoggerFactory.getLogger(JobClasses.class);
 
     private final Storage storage;
     private final List<ClassDefinitions.Example> examples = new ArrayList<>();
@@ -41,10 +45,11 @@ final class JobClasses {
      */
     static PipelineConfig read(PipelineConfig config, Storage storage) {
         ClassesConfig classes = config.classes();
-        return classes.enabled()
-                ? config.with(classes.with(
-                        new JobClasses(storage).definitions(classes).store(storage.artifacts())))
-                : config;
+        if (!classes.enabled()) {
+            return config;
+        }
+        return config.with(
+                classes.with(new JobClasses(storage).definitions(classes).store(storage.artifacts())));
     }
 
     /** Refuses a missing file of classes, so that nobody is first told to download a model for it. */
@@ -56,52 +61,41 @@ final class JobClasses {
         if (config.clusters() > 0) {
             return ClassDefinitions.clusters(config.clusters());
         }
-        List<ClassDefinitions.Definition> listed = ClassFile.of(storage.files(), config.names());
+        List<Definition> listed = ClassFile.of(storage.files(), config.names());
         if (config.byText()) {
             return new ClassDefinitions(listed, List.of());
         }
         List<String> shown = readExamples(config.examples());
-        if (!listed.isEmpty() && listed.stream().noneMatch(one -> shown.contains(one.name()))) {
-            throw FlowCutException.badInput(
+        if (listed.isEmpty()) {
+            List<String> names = ClassNames.check(shown, config.examples());
+            return new ClassDefinitions(names.stream().map(Definition::of).toList(), examples);
+        }
+        List<String> lacking = new ArrayList<>(Definition.names(listed));
+        if (!lacking.removeAll(shown)) {
+            throw badInput(
                     config.examples(), "has no example of any of the classes, only of " + String.join(", ", shown));
         }
-        List<String> lacking = listed.stream()
-                .map(ClassDefinitions.Definition::name)
-                .filter(name -> !shown.contains(name))
-                .toList();
         if (!lacking.isEmpty()) {
-            LoggerFactory.getLogger(JobClasses.class)
-                    .warn(
-                            "{}: has no example of {}, so no track gets such a name",
-                            config.examples(),
-                            String.join(", ", lacking));
+            LOG.warn(
+                    "{}: has no example of {}, so no track gets such a name",
+                    config.examples(),
+                    String.join(", ", lacking));
         }
-        return new ClassDefinitions(
-                listed.isEmpty()
-                        ? ClassNames.check(shown, config.examples()).stream()
-                                .map(ClassDefinitions.Definition::of)
-                                .toList()
-                        : listed,
-                examples);
+        return new ClassDefinitions(listed, examples);
     }
 
     /** Returns the classes that have examples, in order. Examples of "object" show what has no class. */
     private List<String> readExamples(String given) {
         Location folder = Location.of(given);
-        if (storage.files().stat(folder).filter(FileSystem.Entry::folder).isEmpty()) {
-            throw FlowCutException.badInput(given, "no such folder of examples");
+        if (!storage.files().isFolder(folder)) {
+            throw badInput(given, "no such folder of examples");
         }
         Optional<Path> labels = folder.path().filter(DatasetFinder::isLabels);
         Set<String> order = new LinkedHashSet<>();
         if (labels.isPresent()) {
             LabelledDataset dataset = DatasetFinder.open(labels.get());
             dataset.categories().forEach(category -> order.add(category.name()));
-            new ExampleExport(
-                            dataset,
-                            new DatasetImages(
-                                    dataset,
-                                    Location.of(labels.get().toAbsolutePath().normalize()),
-                                    storage))
+            new ExampleExport(dataset, new DatasetImages(dataset, RunFolder.root(given), storage))
                     .namedByPeople(this::add);
         } else {
             ExampleFolder.read(storage.files(), folder, this::add);
@@ -112,7 +106,7 @@ final class JobClasses {
                 .distinct()
                 .toList();
         if (shown.isEmpty()) {
-            throw FlowCutException.badInput(
+            throw badInput(
                     given,
                     labels.isPresent()
                             ? "no track there was named by a person; name some in CVAT, and import them with --classes"

@@ -1,6 +1,10 @@
 package io.flowcut.worker.run;
 
+import static io.temporal.api.enums.v1.PendingActivityState.PENDING_ACTIVITY_STATE_STARTED;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.worker.run.JobStatus.Gpu;
@@ -18,6 +22,7 @@ import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.dataset.FailureReport;
 import io.flowcut.workflows.dataset.RunningVideo;
+import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.RoundResult;
@@ -30,7 +35,8 @@ import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.grpc.StatusRuntimeException;
-import io.temporal.api.enums.v1.PendingActivityState;
+import io.temporal.api.common.v1.Payloads;
+import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.failure.v1.Failure;
 import io.temporal.api.workflow.v1.PendingActivityInfo;
 import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionResponse;
@@ -46,11 +52,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the service, and the workflows of one job, how far the job is. */
+/** Asks the service, and the workflows of one job, once how far the job is. */
 final class JobObserver {
     /** Videos in work that are asked one by one. */
     private static final int MOST_ASKED = 50;
@@ -58,53 +63,72 @@ final class JobObserver {
     /** Videos in work whose running steps are looked at. */
     private static final int MOST_DESCRIBED = 4;
 
-    private static final String LEG = "TrainLeg";
-    private static final String OBJECTS = "FindObjects";
-    private static final String STAGE = "RunStage";
-
     private final WorkflowClient client;
     private final String id;
     private final WorkflowExecutionDescription execution;
     private final double price;
-    private final JobKind kind;
+
+    // The parts of the status; each kind of job has only some of them.
+    private String unit = "";
+    private long done;
+    private long total;
+    private double perSecond;
+    private @Nullable Gpu gpu;
+    private @Nullable Videos videos;
+    private @Nullable Training training;
+    private @Nullable Work work;
 
     JobObserver(WorkflowClient client, WorkflowExecutionDescription execution, double price) {
         this.client = client;
         id = execution.getExecution().getWorkflowId();
         this.execution = execution;
         this.price = price;
-        kind = JobKind.of(execution.getWorkflowType());
     }
 
-    JobStatus status() {
-        return status(() -> switch (kind) {
-            case LABELLING -> labelling();
-            case TRAINING -> training();
-            case ASSEMBLING -> assembling();
-            case SELF_TRAINING -> selfTraining();
-        });
-    }
-
-    /** What the service alone knows. */
-    JobStatus statusWithoutWorker() {
-        return status(() -> bare("running", JobStatus.NO_WORKER));
-    }
-
-    private JobStatus status(Supplier<JobStatus> progress) {
+    /** @param ask whether the workers are asked; else it is what the service alone knows */
+    JobStatus status(boolean ask) {
         return switch (execution.getStatus()) {
-            case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running(progress);
-            case WORKFLOW_EXECUTION_STATUS_COMPLETED -> done();
-            case WORKFLOW_EXECUTION_STATUS_CANCELED -> bare("cancelled", "");
-            case WORKFLOW_EXECUTION_STATUS_TERMINATED -> bare("terminated", "");
-            default -> bare("failed", failure());
+            case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running(ask);
+            case WORKFLOW_EXECUTION_STATUS_COMPLETED -> status("done", "", readResult());
+            case WORKFLOW_EXECUTION_STATUS_CANCELED -> status("cancelled", "", "");
+            case WORKFLOW_EXECUTION_STATUS_TERMINATED -> status("terminated", "", "");
+            default -> status("failed", "", failure());
         };
     }
 
-    private JobStatus running(Supplier<JobStatus> progress) {
+    private JobStatus status(String state, String stage, String message) {
+        String started =
+                execution.getStartTime().truncatedTo(ChronoUnit.SECONDS).toString();
+        double eta = total > 0 && perSecond > 0 && done > 0 ? Math.max(0, total - done) / perSecond : -1;
+        return new JobStatus(
+                id, state, stage, started, seconds(), unit, done, total, perSecond, eta, gpu, videos, training, message,
+                work);
+    }
+
+    private void count(String unit, long done, long total, double perSecond) {
+        this.unit = unit;
+        this.done = done;
+        this.total = total;
+        this.perSecond = perSecond;
+    }
+
+    private JobStatus running(boolean ask) {
         try {
-            return waiting(execution).map(this::waits).orElseGet(progress);
+            Optional<String> waiting = waiting(execution);
+            if (waiting.isPresent()) {
+                return waits(waiting.get());
+            }
+            if (!ask) {
+                return status("running", "", JobStatus.NO_WORKER);
+            }
+            return switch (JobKind.of(execution.getWorkflowType())) {
+                case LABELLING -> labelling();
+                case TRAINING -> training();
+                case ASSEMBLING -> assembling();
+                case SELF_TRAINING -> selfTraining();
+            };
         } catch (WorkflowException | StatusRuntimeException e) {
-            return bare("running", JobStatus.NO_WORKER);
+            return status("running", "", JobStatus.NO_WORKER);
         }
     }
 
@@ -112,46 +136,38 @@ final class JobObserver {
         DatasetWorkflow workflow = client.newWorkflowStub(DatasetWorkflow.class, id);
         Progress whole = workflow.progress();
         FailureReport failures = workflow.failures();
-        List<GpuUse> uses = new ArrayList<>(List.of(whole.gpu()));
         List<RunningVideo> running = workflow.runningVideos();
-        List<WorkflowExecutionDescription> oldest = running.stream()
-                .limit(MOST_DESCRIBED)
-                .flatMap(video -> describe(video.workflowId()).stream())
-                .toList();
-        Optional<String> waiting =
-                oldest.stream().flatMap(video -> waiting(video).stream()).findFirst();
-        if (waiting.isPresent()) {
-            return waits(waiting.get());
+        List<WorkflowExecutionDescription> described = new ArrayList<>(List.of(execution));
+        for (RunningVideo video : Iterables.limit(running, MOST_DESCRIBED)) {
+            Optional<WorkflowExecutionDescription> child = describe(video.workflowId());
+            Optional<String> waiting = child.flatMap(this::waiting);
+            if (waiting.isPresent()) {
+                return waits(waiting.get());
+            }
+            child.ifPresent(described::add);
         }
-        List<InWork> videos = running.stream()
+        List<GpuUse> uses = new ArrayList<>(List.of(whole.gpu()));
+        List<InWork> inWork = running.stream()
                 .limit(MOST_ASKED)
                 .map(video -> video(video, uses))
                 .toList();
         List<InWork> opened =
-                videos.stream().filter(video -> video.frames() > 0).toList();
-        long done =
+                inWork.stream().filter(video -> video.frames() > 0).toList();
+        long frames =
                 whole.frames() + opened.stream().mapToLong(InWork::framesDone).sum();
         long known = whole.frames() + opened.stream().mapToLong(InWork::frames).sum();
         // Videos that are not open yet count like the mean of the others.
         long unopened = whole.total() - whole.done() - opened.size();
         long measured = Math.max(1, whole.done() - failures.count() + opened.size());
-        long total = known + known * unopened / measured;
-        double seconds =
-                whole.done() > 0 && whole.ratePerSecond() > 0 ? whole.done() / whole.ratePerSecond() : seconds();
-        String stage = opened.stream()
-                .findFirst()
-                .or(() -> videos.stream().findFirst())
-                .map(InWork::stage)
-                .filter(name -> !name.isEmpty())
-                .orElse(whole.stage());
-        Draft status = new Draft(whole.state(), stage).counting("frames", done, total, done / Math.max(seconds, 1e-3));
-        status.gpu = gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total);
-        status.videos = new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), videos);
-        status.work = Stream.concat(Stream.of(execution), oldest.stream())
-                .flatMap(described -> work(described).stream())
-                .findFirst()
-                .orElse(null);
-        return status.build();
+        double rate = whole.ratePerSecond();
+        double seconds = whole.done() > 0 && rate > 0 ? whole.done() / rate : seconds();
+        count("frames", frames, known + known * unopened / measured, frames / Math.max(seconds, 1e-3));
+        gpu = gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total);
+        videos = new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), inWork);
+        work = described.stream().flatMap(one -> work(one).stream()).findFirst().orElse(null);
+        List<InWork> leading = opened.isEmpty() ? inWork : opened;
+        String stage = leading.isEmpty() ? "" : leading.get(0).stage();
+        return status(whole.state(), stage.isEmpty() ? whole.stage() : stage, "");
     }
 
     private Optional<WorkflowExecutionDescription> describe(String workflow) {
@@ -169,20 +185,23 @@ final class JobObserver {
         DescribeWorkflowExecutionResponse described = workflow.getRawDescription();
         try {
             if (described.getPendingWorkflowTask().getAttempt() > 1) {
-                return lastTaskFailure(workflow)
-                        .map(converter::failureToException)
-                        .map(failure -> NewerWorker.neededAfter(failure)
-                                .orElse(NewerWorker.WAITS + ": "
-                                        + FailureCause.of(failure).message()));
+                Optional<Throwable> thrown =
+                        lastTaskFailure(workflow.getExecution()).map(converter::failureToException);
+                Optional<String> cause = thrown.map(FailureCause::of).map(FailureCause::message);
+                return thrown.flatMap(NewerWorker::neededAfter)
+                        .or(() -> cause.map(why -> NewerWorker.WAITS + ": " + why));
             }
-            return described.getPendingActivitiesList().stream()
-                    .filter(activity -> activity.hasLastFailure()
-                            && !activity.getState().equals(PendingActivityState.PENDING_ACTIVITY_STATE_STARTED))
-                    .flatMap(activity ->
-                            NewerWorker.neededAfter(converter.failureToException(activity.getLastFailure())).stream())
-                    .findFirst()
-                    .or(() -> Optional.ofNullable((String) workflow.getMemo(Memos.WAITING, String.class)))
-                    .filter(why -> !why.isEmpty());
+            for (PendingActivityInfo activity : described.getPendingActivitiesList()) {
+                if (activity.hasLastFailure() && activity.getState() != PENDING_ACTIVITY_STATE_STARTED) {
+                    Optional<String> why =
+                            NewerWorker.neededAfter(converter.failureToException(activity.getLastFailure()));
+                    if (why.isPresent()) {
+                        return why;
+                    }
+                }
+            }
+            String memo = (String) workflow.getMemo(Memos.WAITING, String.class);
+            return Optional.ofNullable(memo).filter(why -> !why.isEmpty());
         } catch (DataConverterException e) {
             // The reason is encrypted with a key that is not here.
             return Optional.empty();
@@ -190,10 +209,8 @@ final class JobObserver {
     }
 
     /** What the workflow's code threw in its last task; empty where the task timed out with its worker. */
-    private Optional<Failure> lastTaskFailure(WorkflowExecutionDescription workflow) {
-        return client.streamHistory(
-                        workflow.getExecution().getWorkflowId(),
-                        workflow.getExecution().getRunId())
+    private Optional<Failure> lastTaskFailure(WorkflowExecution run) {
+        return client.streamHistory(run.getWorkflowId(), run.getRunId())
                 .filter(event ->
                         event.hasWorkflowTaskFailedEventAttributes() || event.hasWorkflowTaskCompletedEventAttributes())
                 .reduce((earlier, later) -> later)
@@ -202,7 +219,7 @@ final class JobObserver {
     }
 
     private JobStatus waits(String why) {
-        return new Draft("running", JobStatus.WAITING).saying(why);
+        return status("running", JobStatus.WAITING, why);
     }
 
     private Optional<Work> work(WorkflowExecutionDescription workflow) {
@@ -246,12 +263,10 @@ final class JobObserver {
                 client.newUntypedWorkflowStub(video.workflowId()).describe();
         if (part.frames() == 0) {
             // Without a pass over the chunks, a proposer's stage is nearly all the work.
-            return heartbeat(described, STAGE, JsonNode.class)
-                    .map(stats -> stats.path("computed").asLong()
-                            + stats.path("reused").asLong())
-                    .orElse(0L);
+            JsonNode stats = heartbeat(described, "RunStage", JsonNode.class).orElse(MissingNode.getInstance());
+            return stats.path("computed").asLong() + stats.path("reused").asLong();
         }
-        long frames = heartbeat(described, OBJECTS, Long.class).orElse(0L);
+        long frames = heartbeat(described, "FindObjects", Long.class).orElse(0L);
         return frames * (part.totalFrames() - part.frames()) / Math.max(1, 2 * part.totalFrames());
     }
 
@@ -259,20 +274,17 @@ final class JobObserver {
         TrainingProgress progress =
                 client.newWorkflowStub(TrainingWorkflow.class, id).training();
         // Its workflow only knows of finished legs.
-        Optional<StepReport> last = heartbeat(execution, LEG, LegHeartbeat.class)
-                .flatMap(LegHeartbeat::report)
-                .or(progress::report);
-        long step = last.map(StepReport::step).orElse(progress.step());
-        Draft status = new Draft(
-                        progress.progress().state(), progress.progress().stage())
-                .counting("steps", step, progress.steps(), perSecond(last));
-        status.training = new Training(
-                progress.round(),
-                progress.rounds(),
-                last.map(StepReport::loss).orElse(-1.0),
-                progress.best().map(Validation::ap50).orElse(-1.0),
-                progress.runUrl().orElse(""));
-        return status.build();
+        Optional<LegHeartbeat> leg = heartbeat(execution, "TrainLeg", LegHeartbeat.class);
+        Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
+        count("steps", last.map(StepReport::step).orElse(progress.step()), progress.steps(), perSecond(last));
+        training = training(progress.round(), progress.rounds(), last, progress.best(), progress.runUrl());
+        return status(progress.progress().state(), progress.progress().stage(), "");
+    }
+
+    private static Training training(
+            int round, int rounds, Optional<StepReport> last, Optional<Validation> best, Optional<String> runUrl) {
+        double loss = last.map(StepReport::loss).orElse(-1.0);
+        return new Training(round, rounds, loss, best.map(Validation::ap50).orElse(-1.0), runUrl.orElse(""));
     }
 
     private static double perSecond(Optional<StepReport> step) {
@@ -288,11 +300,10 @@ final class JobObserver {
         DataConverter converter = client.getOptions().getDataConverter();
         List<T> told = new ArrayList<>();
         for (PendingActivityInfo activity : workflow.getRawDescription().getPendingActivitiesList()) {
-            if (name.test(activity.getActivityType().getName())
-                    && activity.getHeartbeatDetails().getPayloadsCount() > 0) {
+            Payloads details = activity.getHeartbeatDetails();
+            if (name.test(activity.getActivityType().getName()) && details.getPayloadsCount() > 0) {
                 try {
-                    Optional.ofNullable(
-                                    converter.fromPayloads(0, Optional.of(activity.getHeartbeatDetails()), type, type))
+                    Optional.ofNullable(converter.fromPayloads(0, Optional.of(details), type, type))
                             .ifPresent(told::add);
                 } catch (DataConverterException e) {
                     // One that has finished nothing yet may only say that it lives.
@@ -304,95 +315,65 @@ final class JobObserver {
 
     private JobStatus assembling() {
         Progress progress = client.newWorkflowStub(AssemblyWorkflow.class, id).progress();
-        double perSecond = progress.done() / Math.max(seconds(), 1e-3);
-        return new Draft(progress.state(), progress.stage())
-                .counting("steps", progress.done(), progress.total(), perSecond)
-                .build();
+        count("steps", progress.done(), progress.total(), progress.done() / Math.max(seconds(), 1e-3));
+        return status(progress.state(), progress.stage(), "");
     }
 
     /** As far as the stage at work is. What that takes of GPUs is in the status of its own workflow. */
     private JobStatus selfTraining() {
         Progress whole = client.newWorkflowStub(SelfTrain.class, id).progress();
-        Optional<JobStatus> child = Stream.of(SelfTrainStage.values())
+        Optional<WorkflowExecutionDescription> child = Stream.of(SelfTrainStage.values())
                 .filter(stage -> stage.label().equals(whole.stage()))
-                .flatMap(stage -> describe(stage.workflowId(id)).stream())
-                .filter(described -> described.getCloseTime() == null)
-                .map(described -> new JobObserver(client, described, price).status())
-                .findFirst();
-        if (child.isEmpty()) {
-            return new Draft(whole.state(), whole.stage()).build();
+                .findFirst()
+                .flatMap(stage -> describe(stage.workflowId(id)));
+        if (child.isEmpty() || child.get().getCloseTime() != null) {
+            return status(whole.state(), whole.stage(), "");
         }
-        JobStatus part = child.get();
+        JobStatus part = new JobObserver(client, child.get(), price).status(/* ask= */ true);
         if (part.stage().equals(JobStatus.WAITING)) {
             return waits(part.message());
         }
-        String state = whole.state().equals("running") && part.open() ? part.state() : whole.state();
-        Draft status =
-                new Draft(state, whole.stage()).counting(part.unit(), part.done(), part.total(), part.perSecond());
-        status.videos = part.videos();
-        status.training = part.training();
-        status.work = part.work();
-        return status.build();
+        count(part.unit(), part.done(), part.total(), part.perSecond());
+        videos = part.videos();
+        training = part.training();
+        work = part.work();
+        return status(whole.state().equals("running") && part.open() ? part.state() : whole.state(), whole.stage(), "");
     }
 
-    private JobStatus done() {
-        boolean requested = kind.requested(execution.getWorkflowType());
+    /** Takes the parts of the status from the result of a job that is done; returns why that is not possible, if it is not. */
+    private String readResult() {
+        String type = execution.getWorkflowType();
         try {
-            return switch (kind) {
-                case LABELLING ->
-                    requested ? labelled(result(LabelResult.class)) : labelled(result(DatasetResult.class));
-                case TRAINING -> requested ? trained(result(TrainResult.class)) : trained(result(TrainingResult.class));
-                case ASSEMBLING, SELF_TRAINING -> bare("done", "");
-            };
+            if (type.equals(JobKind.LABELLING.command)) {
+                DatasetResult result = result(DatasetResult.class);
+                gpu = gpu(GpuUse.of(result.stats(), new Jobs(client).request(id).config()), 1, 1);
+                labelled(result.frames(), result.videos(), result.failedVideos(), result.failures());
+            } else if (type.equals(JobKind.LABELLING.request)) {
+                LabelResult result = result(LabelResult.class);
+                int skipped = result.counts().skippedVideos();
+                labelled(result.counts().frames(), result.counts().videos() + skipped, skipped, result.failures());
+            } else if (type.equals(JobKind.TRAINING.command)) {
+                TrainingResult result = result(TrainingResult.class);
+                RoundResult best = result.bestRound();
+                Optional<Validation> metrics = best.model().validation();
+                count("steps", best.steps(), best.steps(), perSecond(best.report()));
+                training = training(best.round(), result.rounds().size(), best.report(), metrics, result.runUrl());
+            } else if (type.equals(JobKind.TRAINING.request)) {
+                TrainResult result = result(TrainResult.class);
+                String runUrl = result.runUrl().orElse("");
+                double ap50 = result.ap50().orElse(-1.0);
+                training = new Training(result.round(), result.round(), -1, ap50, runUrl);
+            }
+            return "";
         } catch (WorkflowException e) {
             // Encrypted with a key that is not here, most likely: the other jobs of a list can be shown all the same.
-            return bare(
-                    "done", "its result cannot be read: " + FailureCause.of(e).message());
+            return "its result cannot be read: " + FailureCause.of(e).message();
         }
     }
 
-    private JobStatus labelled(DatasetResult result) {
-        Videos videos =
-                new Videos(result.videos(), result.videos(), result.failedVideos(), result.failures(), List.of());
-        GpuUse use = GpuUse.of(result.stats(), new Jobs(client).request(id).config());
-        return labelled(result.frames(), gpu(use, 1, 1), videos);
-    }
-
-    private JobStatus labelled(LabelResult result) {
-        LabelResult.Counts counts = result.counts();
-        int all = counts.videos() + counts.skippedVideos();
-        return labelled(
-                counts.frames(), null, new Videos(all, all, counts.skippedVideos(), result.failures(), List.of()));
-    }
-
-    private JobStatus labelled(long frames, @Nullable Gpu gpu, Videos videos) {
-        Draft status = new Draft("done", "").counting("frames", frames, frames, frames / Math.max(seconds(), 1e-3));
-        status.gpu = gpu;
-        status.videos = videos;
-        return status.build();
-    }
-
-    private JobStatus trained(TrainingResult result) {
-        RoundResult best = result.bestRound();
-        Draft status = new Draft("done", "").counting("steps", best.steps(), best.steps(), perSecond(best.report()));
-        status.training = new Training(
-                best.round(),
-                result.rounds().size(),
-                best.report().map(StepReport::loss).orElse(-1.0),
-                best.model().validation().map(Validation::ap50).orElse(-1.0),
-                result.runUrl().orElse(""));
-        return status.build();
-    }
-
-    private JobStatus trained(TrainResult result) {
-        Draft status = new Draft("done", "");
-        status.training = new Training(
-                result.round(),
-                result.round(),
-                -1,
-                result.ap50().orElse(-1.0),
-                result.runUrl().orElse(""));
-        return status.build();
+    private void labelled(long frames, int all, int failed, List<FailedVideo> failures) {
+        count("frames", frames, frames, frames / Math.max(seconds(), 1e-3));
+        videos = new Videos(all, all, failed, failures, List.of());
     }
 
     private <T> T result(Class<T> type) {
@@ -406,50 +387,6 @@ final class JobObserver {
             return "";
         } catch (WorkflowException e) {
             return FailureCause.of(e).message();
-        }
-    }
-
-    private JobStatus bare(String state, String message) {
-        return new Draft(state, "").saying(message);
-    }
-
-    /** A status whose parts are set by name; each kind of job has only some of them. */
-    private final class Draft {
-        private final String state;
-        private final String stage;
-        private String unit = "";
-        private long done;
-        private long total;
-        private double perSecond;
-        private @Nullable Gpu gpu;
-        private @Nullable Videos videos;
-        private @Nullable Training training;
-        private @Nullable Work work;
-
-        Draft(String state, String stage) {
-            this.state = state;
-            this.stage = stage;
-        }
-
-        Draft counting(String unit, long done, long total, double perSecond) {
-            this.unit = unit;
-            this.done = done;
-            this.total = total;
-            this.perSecond = perSecond;
-            return this;
-        }
-
-        JobStatus build() {
-            return saying("");
-        }
-
-        JobStatus saying(String message) {
-            String started =
-                    execution.getStartTime().truncatedTo(ChronoUnit.SECONDS).toString();
-            double eta = total > 0 && perSecond > 0 && done > 0 ? Math.max(0, total - done) / perSecond : -1;
-            return new JobStatus(
-                    id, state, stage, started, seconds(), unit, done, total, perSecond, eta, gpu, videos, training,
-                    message, work);
         }
     }
 

@@ -63,12 +63,7 @@ public record JobStatus(
      * @param failures the latest that failed
      * @param inWork those in work, 50 at most
      */
-    public record Videos(long done, long total, long failed, List<FailedVideo> failures, List<InWork> inWork) {
-        public Videos {
-            failures = List.copyOf(failures);
-            inWork = List.copyOf(inWork);
-        }
-    }
+    public record Videos(long done, long total, long failed, List<FailedVideo> failures, List<InWork> inWork) {}
 
     /**
      * A video in work.

@@ -4,7 +4,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.grpc.Status;
@@ -25,6 +24,7 @@ import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowServiceException;
 import io.temporal.client.WorkflowStub;
 import io.temporal.common.Priority;
+import io.temporal.common.converter.DataConverter;
 import io.temporal.common.converter.DataConverterException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,11 +120,9 @@ public record Jobs(WorkflowClient client, double price) {
         } catch (WorkflowFailedException | WorkflowNotFoundException e) {
             LOG.debug("job {} has ended", id, e);
         } catch (TimeoutException e) {
-            throw new FlowCutException(
-                    ErrorType.SERVICE,
-                    "job " + id
-                            + " was cancelled because its inputs have changed, but no worker has ended it yet; submit it again later",
-                    e);
+            String why =
+                    " was cancelled because its inputs have changed, but no worker has ended it yet; submit it again later";
+            throw new FlowCutException(ErrorType.SERVICE, "job " + id + why, e);
         } catch (WorkflowException | StatusRuntimeException e) {
             throw refused("job " + id + " cannot be cancelled", e);
         }
@@ -131,12 +130,10 @@ public record Jobs(WorkflowClient client, double price) {
 
     private Submitted start(
             Job.Submission<?, ?> submission, Map<String, String> inputs, Priority order, Existing existing) {
-        String id = submission.id();
         Map<String, Object> memo = new HashMap<>(submission.options().getMemo());
         memo.putAll(inputs);
         WorkflowOptions options = WorkflowOptions.newBuilder(submission.options())
                 .setTaskQueue(TaskQueues.CPU)
-                .setWorkflowId(id)
                 .setWorkflowIdReusePolicy(
                         existing == Existing.RUN_AGAIN
                                 ? WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE
@@ -145,22 +142,17 @@ public record Jobs(WorkflowClient client, double price) {
                 .setPriority(order)
                 .build();
         try {
-            client.newUntypedWorkflowStub(submission.workflow().getSimpleName(), options)
-                    .start(submission.request());
+            client.newUntypedWorkflowStub(submission.kind().command, options).start(submission.request());
             return Submitted.STARTED;
         } catch (WorkflowExecutionAlreadyStarted e) {
-            return describe(id).getCloseTime() == null ? Submitted.RUNNING : Submitted.DONE;
+            return describe(submission.id()).getCloseTime() == null ? Submitted.RUNNING : Submitted.DONE;
         } catch (WorkflowServiceException | StatusRuntimeException e) {
             throw refused("the job cannot be started", e);
         }
     }
 
     public JobStatus status(String id) {
-        return observer(id).status();
-    }
-
-    private JobObserver observer(String id) {
-        return new JobObserver(client, describe(id), price);
+        return new JobObserver(client, describe(id), price).status(/* ask= */ true);
     }
 
     /** How far all jobs are, the latest first. When no worker answers for one of them, the others are not asked. */
@@ -168,7 +160,7 @@ public record Jobs(WorkflowClient client, double price) {
         List<JobStatus> jobs = new ArrayList<>();
         boolean ask = true;
         for (String id : ids(most)) {
-            JobStatus status = ask ? status(id) : observer(id).statusWithoutWorker();
+            JobStatus status = new JobObserver(client, describe(id), price).status(ask);
             ask &= !status.message().equals(JobStatus.NO_WORKER);
             jobs.add(status);
         }
@@ -176,7 +168,10 @@ public record Jobs(WorkflowClient client, double price) {
     }
 
     private List<String> ids(int most) {
-        String query = "WorkflowType = '" + String.join("' OR WorkflowType = '", JobKind.workflowTypes()) + "'";
+        String query = Stream.of(JobKind.values())
+                .flatMap(kind -> Stream.of(kind.command, kind.request))
+                .distinct()
+                .collect(Collectors.joining("' OR WorkflowType = '", "WorkflowType = '", "'"));
         try (Stream<WorkflowExecutionMetadata> executions = client.listExecutions(query)) {
             return executions
                     .map(execution -> execution.getExecution().getWorkflowId())
@@ -190,45 +185,37 @@ public record Jobs(WorkflowClient client, double price) {
 
     /** Holds a job, and its videos in work, until it is resumed. */
     public void pause(String id) {
-        signal(id, DatasetWorkflow::pause);
+        tell(id, "cannot be told", job -> job.signal("pause"));
     }
 
-    /** Goes on with a paused job. */
     public void resume(String id) {
-        signal(id, DatasetWorkflow::resume);
+        tell(id, "cannot be told", job -> job.signal("resume"));
     }
 
     /** Runs the failed videos of a labelling job once more before it ends. */
     public void retryFailed(String id) {
         requireLabelling(id, "it has no failed videos");
-        signal(id, DatasetWorkflow::retryFailed);
+        tell(id, "cannot be told", job -> job.signal("retryFailed"));
     }
 
     /** Cancels a job: its steps stop after their batch, and what is finished stays in the store. */
     public void cancel(String id) {
-        tell(id, "cannot be cancelled", () -> client.newUntypedWorkflowStub(id).cancel());
+        tell(id, "cannot be cancelled", WorkflowStub::cancel);
     }
 
-    private void signal(String id, Consumer<DatasetWorkflow> signal) {
-        tell(id, "cannot be told", () -> signal.accept(client.newWorkflowStub(DatasetWorkflow.class, id)));
-    }
-
-    private void tell(String id, String trouble, Runnable call) {
+    private void tell(String id, String trouble, Consumer<WorkflowStub> call) {
         if (describe(id).getCloseTime() != null) {
             throw new FlowCutException(ErrorType.SERVICE, "job " + id + " has ended");
         }
-        guarded(trouble, id, () -> {
-            call.run();
+        guarded(id, trouble, () -> {
+            call.accept(client.newUntypedWorkflowStub(id));
             return id;
         });
     }
 
     /** What the service says of a job's latest run. */
     WorkflowExecutionDescription describe(String id) {
-        return guarded(
-                "cannot be described",
-                id,
-                () -> client.newUntypedWorkflowStub(id).describe());
+        return guarded(id, "cannot be described", client.newUntypedWorkflowStub(id)::describe);
     }
 
     /** Returns the type of the job's workflow. */
@@ -245,28 +232,22 @@ public record Jobs(WorkflowClient client, double price) {
     /** What a labelling job of {@code flowcut submit} was asked to do. */
     DatasetRequest request(String id) {
         String complete = "its output lies complete in the folder that it was given";
-        if (JobKind.LABELLING.requested(requireLabelling(id, complete))) {
+        if (requireLabelling(id, complete).equals(JobKind.LABELLING.request)) {
             throw new FlowCutException(ErrorType.SERVICE, "job " + id + " needs no flowcut result: " + complete);
         }
-        HistoryEvent first = guarded(
-                "cannot be read",
-                id,
-                () -> client.getWorkflowServiceStubs()
-                        .blockingStub()
-                        .getWorkflowExecutionHistory(GetWorkflowExecutionHistoryRequest.newBuilder()
-                                .setNamespace(client.getOptions().getNamespace())
-                                .setExecution(WorkflowExecution.newBuilder().setWorkflowId(id))
-                                .setMaximumPageSize(1)
-                                .build())
-                        .getHistory()
-                        .getEvents(0));
+        var asked = GetWorkflowExecutionHistoryRequest.newBuilder()
+                .setNamespace(client.getOptions().getNamespace())
+                .setExecution(WorkflowExecution.newBuilder().setWorkflowId(id))
+                .setMaximumPageSize(1);
+        var service = client.getWorkflowServiceStubs().blockingStub();
+        var page = guarded(id, "cannot be read", () -> service.getWorkflowExecutionHistory(asked.build()));
+        HistoryEvent first = page.getHistory().getEvents(0);
         Payloads input = first.getWorkflowExecutionStartedEventAttributes().getInput();
-        return client.getOptions()
-                .getDataConverter()
-                .fromPayloads(0, Optional.of(input), DatasetRequest.class, DatasetRequest.class);
+        DataConverter converter = client.getOptions().getDataConverter();
+        return converter.fromPayloads(0, Optional.of(input), DatasetRequest.class, DatasetRequest.class);
     }
 
-    private static <T> T guarded(String trouble, String id, Supplier<T> call) {
+    private static <T> T guarded(String id, String trouble, Supplier<T> call) {
         try {
             return call.get();
         } catch (WorkflowException | StatusRuntimeException e) {

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Compares the two label outputs of a self-training, each with its corrections, one video at a time. */
 public final class LabelComparison {
@@ -111,12 +112,10 @@ public final class LabelComparison {
 
     private LabelChanges compare(VideoResult before, VideoResult after, StepProgress progress) {
         try (MaskSpill spill = new MaskSpill(storage.artifacts().spills(), () -> {})) {
+            List<Track> earlier = tracks(first, before, spill);
             // A person may have drawn in frames that the model did not look at.
-            return LabelChanges.of(
-                    tracks(first, before, spill),
-                    tracks(predicted, after, spill),
-                    after.info().labelled().frames(),
-                    progress);
+            IntStream frames = after.info().labelled().frames();
+            return LabelChanges.of(earlier, tracks(predicted, after, spill), frames, progress);
         }
     }
 

@@ -6,6 +6,7 @@ import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.api.SelfTrainResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Learns a model from a few labelled frames and labels videos with it, by the workflow of a self-training. The command holds the lock of the folder of the
@@ -32,16 +33,10 @@ public record LearningJob(List<String> inputs, String name, String out) implemen
     public Job.Submission<?, Learned> submission(Job.Opened job) {
         job.checkedPipeline();
         Location root = RunFolder.root(out);
-        return Submissions.selfTraining(
-                job.config(),
-                inputs,
-                out,
-                name,
-                Optional.empty(),
-                /* replace= */ true,
-                result -> new Learned(
-                        result,
-                        LearningInputs.summary(job.storage().files(), root, RunSummary.class),
-                        root.resolve(OutputNames.REPORT).toString()));
+        Function<SelfTrainResult, Learned> finish = result -> {
+            RunSummary summary = CorrectedOutput.summary(job.storage().files(), root, RunSummary.class);
+            return new Learned(result, summary, root.resolve(OutputNames.REPORT).toString());
+        };
+        return Submissions.selfTraining(job.config(), inputs, out, name, Optional.empty(), /* replace= */ true, finish);
     }
 }

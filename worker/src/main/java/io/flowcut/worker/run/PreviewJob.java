@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.propose.prompts.PromptSheet;
@@ -9,6 +10,7 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoSource;
 import java.time.Duration;
@@ -44,16 +46,21 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
     @Override
     public Job.Submission<?, Previewed> submission(Job.Opened job) {
         PipelineConfig config = job.checkedPipeline();
-        LabelJob.Found found = whole.find(
-                job.storage(), config, new KnownVideos(), job.staging().progress(), job.notes(), videos -> List.of());
-        found.keepSummaries(job.storage().files(), Location.of(job.output()));
+        Preparation preparation = job.preparation();
+        FileSystem files = job.storage().files();
+        Location output = job.staging().folder().root();
+        Preparation.Found found = preparation.find(whole.inputs(), config, new KnownVideos(), videos -> List.of());
+        found.keepSummaries(files, output);
         List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);
         Map<VideoSource, VideoProber.Length> lengths = new LinkedHashMap<>();
         List<VideoSource> refused = new ArrayList<>();
+        long inCounted = 0;
         for (VideoSource video : counted) {
             try {
-                lengths.put(video, new VideoProber(job.storage()).length(video));
+                VideoProber.Length length = new VideoProber(job.storage()).length(video);
+                lengths.put(video, length);
+                inCounted += length.labelled().count();
             } catch (FlowCutException e) {
                 e.rethrowUnless(ErrorType.BAD_INPUT);
                 // The run skips it and says why, as the whole job would.
@@ -61,9 +68,6 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
                 refused.add(video);
             }
         }
-        long inCounted = lengths.values().stream()
-                .mapToLong(length -> length.labelled().count())
-                .sum();
         long frames = Math.round((double) inCounted * all.size() / counted.size());
         List<VideoSource> chosen = new ArrayList<>();
         PromptSheet sheet = new PromptSheet(job.storage());
@@ -72,26 +76,20 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         }
         chosen.addAll(refused);
         // Before the labelling, which it may make needless.
-        Location drawn = Location.of(job.output()).resolve(OutputNames.PROMPTS_SHEET);
+        Location drawn = output.resolve(OutputNames.PROMPTS_SHEET);
         if (sheet.isEmpty()) {
-            job.storage().files().delete(drawn);
+            files.delete(drawn);
         } else {
-            job.storage().files().write(drawn, out -> out.write(sheet.png()));
-            job.notes()
-                    .accept("the prompts on their frames: "
-                            + job.staging().folder().name(OutputNames.PROMPTS_SHEET));
+            files.write(drawn, out -> out.write(sheet.png()));
+            job.notes().accept("the prompts on their frames: " + drawn);
         }
         Instant submitted = Instant.now();
         DatasetRequest request =
-                whole.request(job.storage(), chosen, config, job.staging().uri(), job.searchAttributes());
+                preparation.request(whole.name(), chosen, config, job.staging().uri());
         return Submissions.labelling(request, result -> {
             double seconds = Duration.between(submitted, Instant.now()).toMillis() / 1e3;
-            return new Previewed(
-                    whole.publish(job, result),
-                    all.size(),
-                    frames,
-                    all.size() <= COUNTED,
-                    seconds * frames / result.frames());
+            double estimate = seconds * frames / result.frames();
+            return new Previewed(whole.publish(job, result), all.size(), frames, all.size() <= COUNTED, estimate);
         });
     }
 
@@ -110,15 +108,13 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         if (video.prompts().isPresent()) {
             // Prompts may be in a single frame.
             int prompted = firstPrompted(video, labelled, sheet);
-            from = IntStream.rangeClosed(0, last)
-                    .filter(i -> labelled.frame(i) <= prompted)
-                    .max()
-                    .orElse(0);
+            from = Math.max(0, Bisection.count(last + 1, i -> labelled.frame(i) <= prompted) - 1);
         }
-        return last / 2 <= 0
-                ? video
-                : video.with(video.settings()
-                        .between(labelled.frame(from), from < last ? labelled.frame(from + count) : labelled.end()));
+        if (last / 2 <= 0) {
+            return video;
+        }
+        int end = from < last ? labelled.frame(from + count) : labelled.end();
+        return video.with(video.settings().between(labelled.frame(from), end));
     }
 
     private static int firstPrompted(VideoSource video, LabelledFrames labelled, PromptSheet sheet) {

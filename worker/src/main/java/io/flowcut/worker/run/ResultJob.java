@@ -27,25 +27,19 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
      */
     public Optional<LabelJob.Labelled> finish(
             String id, Optional<String> copy, Job.Listener listener, StopSignal stop) {
-        Jobs jobs = new Jobs(service.client());
-        DatasetRequest request = jobs.request(id);
+        DatasetRequest request = new Jobs(service.client()).request(id);
         LocalProgress local = new LocalProgress(listener::note);
         return Job.follow(service, id, DatasetResult.class, listener, stop, () -> {})
-                .map(result -> local.during(
-                        "publishing", () -> write(jobs.describe(id), request, copy, result, local.progress())));
+                .map(result -> local.during("publishing", () -> write(id, request, copy, result, local.progress())));
     }
 
     private LabelJob.Labelled write(
-            WorkflowExecutionMetadata job,
-            DatasetRequest request,
-            Optional<String> copy,
-            DatasetResult result,
-            StepProgress progress) {
+            String id, DatasetRequest request, Optional<String> copy, DatasetResult result, StepProgress progress) {
+        WorkflowExecutionMetadata job = new Jobs(service.client()).describe(id);
         JobOutput written = JobOutput.of(request.output());
         JobOutput wanted = copy.map(JobOutput::of).orElse(written);
         try (Storage storage = new Storage(config.storage().shared())) {
-            boolean inPlace = wanted.uri().equals(written.uri())
-                    || wanted.isOf(storage.files(), job.getExecution().getWorkflowId());
+            boolean inPlace = wanted.uri().equals(written.uri()) || wanted.isOf(storage.files(), id);
             if (!(inPlace ? wanted : written).hasLabels(storage.files())) {
                 throw FlowCutException.badInput(
                         written.place(), "the job's labels are not there any more; say by --out where they are");

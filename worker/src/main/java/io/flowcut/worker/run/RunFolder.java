@@ -1,7 +1,6 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -12,7 +11,6 @@ import io.flowcut.activities.output.Outcomes;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.File;
 import java.io.IOException;
@@ -29,8 +27,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,27 +39,18 @@ import org.slf4j.LoggerFactory;
  * Where the outputs of a run go, on a disk or in S3. New outputs grow in a staging folder and come to their place when all
  * of them are finished, so that a run that fails leaves earlier output as it was. {@code run.json} goes first and comes last:
  * what lies beside one belongs to it. On one machine one run at a time works in a folder.
+ *
+ * @param local the folder on this machine that run.json and report.html can be read from
  */
-final class RunFolder implements AutoCloseable {
+record RunFolder(Location root, Path local, FileChannel lock) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunFolder.class);
-    private static final List<String> OUTPUTS =
-            List.of(OutputNames.MASKS, OutputNames.SEGMENTS, OutputNames.ANNOTATIONS);
+    private static final List<String> LABEL_FILES = List.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS);
     private static final String TEMPORARY = "tmp-";
     /** What a run on another machine staged, and nobody touched for so long, was left by a killed one. */
     private static final Duration STALE = Duration.ofDays(30);
 
     /** Closing any channel of a file releases the process's lock on it. So a file that is locked here is not opened again. */
     private static final Map<Path, FileChannel> LOCKS = new HashMap<>();
-
-    private final Location root;
-    private final Path local;
-    private final FileChannel lock;
-
-    private RunFolder(Location root, Path local, FileChannel lock) {
-        this.root = root;
-        this.local = local;
-        this.lock = lock;
-    }
 
     /**
      * Opens the folder, makes it where it is missing, and checks that it can be written.
@@ -75,7 +66,7 @@ final class RunFolder implements AutoCloseable {
         }
         try {
             Files.createDirectories(local.resolve(OutputNames.OWN));
-            return new RunFolder(root, local, lock(local.toRealPath().resolve(OutputNames.LOCK), out));
+            return new RunFolder(root, local, acquire(local.toRealPath().resolve(OutputNames.LOCK), out));
         } catch (IOException e) {
             throw FlowCutException.storage(out, "cannot be written: " + e.getMessage(), e);
         }
@@ -89,7 +80,7 @@ final class RunFolder implements AutoCloseable {
                 .orElse(given);
     }
 
-    private static synchronized FileChannel lock(Path file, String out) throws IOException {
+    private static synchronized FileChannel acquire(Path file, String out) throws IOException {
         LOCKS.values().removeIf(held -> !held.isOpen());
         if (LOCKS.containsKey(file)) {
             throw new FolderInUse(out);
@@ -105,25 +96,6 @@ final class RunFolder implements AutoCloseable {
         }
         channel.close();
         throw new FolderInUse(out);
-    }
-
-    String uri() {
-        return root.uri();
-    }
-
-    /** The folder on this machine that run.json and report.html can be read from. */
-    Path local() {
-        return local;
-    }
-
-    /** The program's own folder on this machine: the log, and what waits for the tracking server. */
-    Path own() {
-        return local.resolve(OutputNames.OWN);
-    }
-
-    /** What users call a file of the outputs. */
-    String name(String file) {
-        return root.resolve(file).toString();
     }
 
     /** Begins to stage outputs; called once, before anything is written. */
@@ -201,15 +173,16 @@ final class RunFolder implements AutoCloseable {
         void copyFrom(String source) {
             Location from = Location.of(source);
             StepProgress copied = progress.tally("files copied");
-            for (String output : OUTPUTS) {
-                if (files.isFolder(from.resolve(output))) {
-                    files.walk(from.resolve(output), file -> {
-                        files.copy(
-                                file.location(), place.resolve(file.location().in(from)));
+            for (String name : List.of(OutputNames.MASKS, OutputNames.SEGMENTS, OutputNames.ANNOTATIONS)) {
+                Location output = from.resolve(name);
+                if (files.isFolder(output)) {
+                    files.walk(output, file -> {
+                        String below = file.location().in(from);
+                        files.copy(file.location(), place.resolve(below));
                         copied.finished(0);
                     });
-                } else if (files.isFile(from.resolve(output))) {
-                    files.copy(from.resolve(output), place.resolve(output));
+                } else if (files.isFile(output)) {
+                    files.copy(output, place.resolve(name));
                 }
             }
         }
@@ -262,65 +235,50 @@ final class RunFolder implements AutoCloseable {
 
         /** Whether both label files are at their place, and have this digest together. */
         boolean hasPublished(String digest) {
-            String[] names = {OutputNames.ANNOTATIONS, OutputNames.SEGMENTS};
-            return Stream.of(names).map(root::resolve).allMatch(files::isFile)
-                    && hash(names).equals(digest);
+            return LABEL_FILES.stream().map(root::resolve).allMatch(files::isFile) && digest.equals(hash());
         }
 
         /** Makes sure that the published files are those of a result. */
         void verify(DatasetResult result) {
-            if (!hash(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).equals(result.digest())) {
+            if (!hash().equals(result.digest())) {
                 throw FlowCutException.storage(
                         root, "annotations.json and segments.json are not those of this run; label again", null);
             }
             WrittenMasks written = new WrittenMasks(files, root, progress);
             for (VideoResult video : new Outcomes(storage.artifacts()).labelled(result.outcomes())) {
-                VideoInfo info = video.info();
-                if (written.count(info) != info.labelled().count()) {
+                int masks = written.count(video.info());
+                int frames = video.info().labelled().count();
+                if (masks != frames) {
+                    Location folder = root.resolve(OutputNames.MASKS + "/" + video.videoId());
                     throw FlowCutException.storage(
-                            name(OutputNames.MASKS + "/" + info.source().videoId()),
-                            "holds " + written.count(info) + " masks for "
-                                    + info.labelled().count() + " frames; label again",
-                            null);
+                            folder, "holds " + masks + " masks for " + frames + " frames; label again", null);
                 }
             }
         }
 
-        /** SHA-256 of a published file, which is read unless it has been verified. */
+        /** SHA-256 of a published label file, which is read unless it has been verified. */
         String digest(String file) {
-            return digests.containsKey(file) ? digests.get(file) : hash(file);
+            if (digests.isEmpty()) {
+                hash();
+            }
+            return Objects.requireNonNull(digests.get(file));
         }
 
-        /** SHA-256 of published files, one after the other; that of each is remembered. */
-        private String hash(String... names) {
+        /** SHA-256 of both published label files together; that of each is remembered. */
+        private String hash() {
             MessageDigest together = Sha256.begin();
-            for (String file : names) {
+            for (String file : LABEL_FILES) {
                 Location published = root.resolve(file);
                 try (InputStream in =
                         files.open(published).orElseThrow(() -> FlowCutException.storage(published, "missing", null))) {
-                    Sha256 own = new Sha256()
-                            .stream(
-                                    new DigestInputStream(in, together),
-                                    progress.countingBytes("of " + file + " hashed", 0));
+                    LongConsumer hashed = progress.countingBytes("of " + file + " hashed", 0);
+                    Sha256 own = new Sha256().stream(new DigestInputStream(in, together), hashed);
                     digests.put(file, own.hex());
                 } catch (IOException e) {
                     throw FlowCutException.storage(published, "cannot be read: " + e.getMessage(), e);
                 }
             }
             return Sha256.finish(together);
-        }
-
-        /** Publishes a file that lies in {@link #local()}. */
-        void publishLocal(String file) {
-            if (root.path().isEmpty()) {
-                files.copy(Location.of(local.resolve(file)), root.resolve(file));
-            }
-        }
-
-        /** Writes a file, which is there when it is whole. */
-        void write(String file, Content content) {
-            files.write(Location.of(local.resolve(file)), content);
-            publishLocal(file);
         }
 
         @Override

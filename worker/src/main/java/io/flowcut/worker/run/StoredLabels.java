@@ -13,17 +13,16 @@ import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Finds in the store what the labels of an output folder were made from. The store knows a run by the folder that it wrote
@@ -37,53 +36,53 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
     /**
      * How the videos of a folder ended, before any correction, and where they lie now.
      *
-     * @param folder URI of the output folder
      * @param summary its run.json
      * @return empty when the store has no such run, or several that cannot be told apart
      */
-    Optional<ArtifactRef> find(String folder, JsonNode summary) {
-        return beside(Location.of(folder))
+    Optional<ArtifactRef> find(Location folder, JsonNode summary) {
+        return beside(folder)
                 .filter(run -> wrote(run, summary))
-                .or(() -> RunManifest.find(store, folder).filter(run -> wrote(run, summary)))
-                .or(() -> only(run -> wrote(run, summary)))
-                .map(run -> present(run.references().get(0), new MovedVideos(files, Location.of(folder))));
+                .or(() -> inStore(folder, run -> wrote(run, summary)))
+                .map(run -> present(run.references().get(0), new MovedVideos(files, folder)));
     }
 
-    /** The ids that the last run into a folder gave, for a folder that remembers none; a submitted job may have left no run.json. */
+    /** The ids that a folder remembers, or else those that the last run into it gave; a submitted job may have left no run.json. */
     KnownVideos videos(Location folder) {
-        KnownVideos known = new KnownVideos();
-        Optional<LabelRun> summary = LabelRun.find(files, folder);
-        if (summary.isPresent()) {
-            summary.get().videos().forEach(video -> known.put(video.videoId(), video.uri()));
-        } else {
-            RunManifest.find(store, folder.uri())
-                    .map(run -> new Outcomes(store).labelled(run.references().get(0)))
-                    .orElse(List.of())
-                    .forEach(video ->
-                            known.put(video.videoId(), video.info().source().uri()));
-        }
-        return known;
+        return KnownVideos.read(files, folder).orElseGet(() -> {
+            KnownVideos known = new KnownVideos();
+            Optional<LabelRun> summary = LabelRun.find(files, folder);
+            if (summary.isPresent()) {
+                summary.get().videos().forEach(video -> known.put(video.videoId(), video.uri()));
+            } else {
+                Optional<RunManifest> run = RunManifest.find(store, folder.uri());
+                for (VideoResult video : run.map(this::found).orElse(List.of())) {
+                    known.put(video.videoId(), video.info().source().uri());
+                }
+            }
+            return known;
+        });
     }
 
-    /** Writes beside published labels which run they are of: in the store another run may take its place. */
-    void record(RunFolder.Staging labels, DatasetResult result) {
-        Predicate<RunManifest> wanted = run -> run.digest().equals(result.digest());
-        RunManifest.find(store, labels.folder().uri())
-                .filter(wanted)
-                .or(() -> only(wanted))
-                .ifPresent(run -> labels.write(OutputNames.RUN, out -> out.write(run.json())));
+    /** The labelled videos of a run, before any correction. */
+    Iterable<VideoResult> found(RunManifest run) {
+        return new Outcomes(store).labelled(run.references().get(0));
     }
 
-    private Optional<RunManifest> beside(Location folder) {
+    /** What published labels say of the run that they are of: in the store another run may take its place. */
+    Optional<RunManifest> beside(Location folder) {
         Location file = folder.resolve(OutputNames.RUN);
         return files.read(file).flatMap(content -> RunManifest.read(file.toString(), content));
     }
 
-    private Optional<RunManifest> only(Predicate<RunManifest> wanted) {
-        Map<String, RunManifest> found = RunManifest.all(store).stream()
-                .filter(wanted)
-                .collect(Collectors.toMap(run -> run.references().get(0).sha256(), run -> run, (one, same) -> one));
-        return found.size() == 1 ? found.values().stream().findFirst() : Optional.empty();
+    /** The last run into a folder if that is the wanted one, or else the only wanted one of all. */
+    Optional<RunManifest> inStore(Location folder, Predicate<RunManifest> wanted) {
+        return RunManifest.find(store, folder.uri()).filter(wanted).or(() -> {
+            Map<String, RunManifest> found = new HashMap<>();
+            RunManifest.all(store).stream()
+                    .filter(wanted)
+                    .forEach(run -> found.putIfAbsent(run.references().get(0).sha256(), run));
+            return found.size() == 1 ? found.values().stream().findFirst() : Optional.empty();
+        });
     }
 
     private boolean wrote(RunManifest run, JsonNode summary) {
@@ -126,9 +125,8 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
     private ArtifactRef present(ArtifactRef recorded, MovedVideos places) {
         return new Outcomes(store).replace(recorded, video -> {
             String before = video.info().source().uri();
-            return Optional.of(places.find(before))
-                    .filter(now -> !now.equals(before))
-                    .map(video::at);
+            String now = places.find(before);
+            return now.equals(before) ? Optional.empty() : Optional.of(video.at(now));
         });
     }
 }

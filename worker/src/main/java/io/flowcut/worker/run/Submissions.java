@@ -5,20 +5,16 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
-import io.flowcut.workflows.api.SelfTrain;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
-import io.flowcut.workflows.assembly.AssemblyWorkflow;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.TrainingResult;
-import io.flowcut.workflows.training.TrainingWorkflow;
 import io.temporal.client.WorkflowOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,13 +31,11 @@ public final class Submissions {
 
     /** @param finish brings the labels to their place, or summarises them there */
     static <T> Job.Submission<DatasetResult, T> labelling(DatasetRequest request, Function<DatasetResult, T> finish) {
-        WorkflowOptions shown = shown(
-                "Label " + Markdown.count(request.videos(), "video") + " as",
-                request.name(),
-                "Method: " + Markdown.longCode(request.config().labelledBy()),
-                Map.of("dataset", request.name(), "videos", request.videos()));
-        return new Job.Submission<>(
-                DatasetWorkflow.class, WorkflowIds.dataset(request), request, shown, DatasetResult.class, finish);
+        String action = "Label " + Markdown.count(request.videos(), "video") + " as";
+        String method = "Method: " + Markdown.longCode(request.config().labelledBy());
+        Map<String, Object> memo = Map.of("dataset", request.name(), "videos", request.videos());
+        WorkflowOptions shown = shown(WorkflowIds.dataset(request), action, request.name(), method, memo);
+        return new Job.Submission<>(JobKind.LABELLING, request, shown, DatasetResult.class, finish);
     }
 
     /**
@@ -55,23 +49,16 @@ public final class Submissions {
                     labels.size() + " label outputs", "at most " + AssemblyRequest.MOST_LABELS + " at a time");
         }
         return job -> {
+            String missing = "no such folder; expected the output folder of flowcut label, or a dataset";
             List<String> uris = labels.stream()
-                    .map(given -> uri(
-                            given,
-                            Files::exists,
-                            "no such folder; expected the output folder of flowcut label, or a dataset"))
+                    .map(given -> uri(given, Files::exists, missing))
                     .toList();
             AssemblyRequest request =
                     new AssemblyRequest(name, uris, job.config().assembly(), job.output());
+            String id = WorkflowIds.assembly(request);
             WorkflowOptions shown =
-                    shown("Assemble the training dataset", name, output(request.output()), Map.of("dataset", name));
-            return new Job.Submission<>(
-                    AssemblyWorkflow.class,
-                    WorkflowIds.assembly(request),
-                    request,
-                    shown,
-                    AssemblyResult.class,
-                    made -> made);
+                    shown(id, "Assemble the training dataset", name, output(job.output()), Map.of("dataset", name));
+            return new Job.Submission<>(JobKind.ASSEMBLING, request, shown, AssemblyResult.class, made -> made);
         };
     }
 
@@ -82,20 +69,14 @@ public final class Submissions {
      */
     public static Job.Kind<TrainingResult> training(String dataset, String name, Optional<String> model) {
         return job -> {
-            String uri = uri(
-                    dataset,
-                    folder -> Files.isRegularFile(folder.resolve("dataset.json")),
-                    "no dataset.json there; expected what flowcut dataset assemble wrote");
+            String missing = "no dataset.json there; expected what flowcut dataset assemble wrote";
+            String uri = uri(dataset, folder -> Files.isRegularFile(folder.resolve("dataset.json")), missing);
+            boolean attributes = job.preparation().attributes();
             TrainingRequest request = new TrainingRequest(
-                    name, uri, job.output(), job.config().training(), model, job.searchAttributes(), Optional.empty());
-            WorkflowOptions shown = shown("Train the model", name, output(request.output()), Map.of("training", name));
-            return new Job.Submission<>(
-                    TrainingWorkflow.class,
-                    WorkflowIds.training(request),
-                    request,
-                    shown,
-                    TrainingResult.class,
-                    made -> made);
+                    name, uri, job.output(), job.config().training(), model, attributes, Optional.empty());
+            String id = WorkflowIds.training(request);
+            WorkflowOptions shown = shown(id, "Train the model", name, output(job.output()), Map.of("training", name));
+            return new Job.Submission<>(JobKind.TRAINING, request, shown, TrainingResult.class, made -> made);
         };
     }
 
@@ -122,8 +103,8 @@ public final class Submissions {
         SelfTrainRequest request = new SelfTrainRequest(places, out, settings, Optional.of(name), model, replace);
         String id = WorkflowIds.selfTraining(name, places, out, settings);
         String action = config.pipeline().prompts().learn() ? "Learn and label" : "Self-train";
-        WorkflowOptions shown = shown(action, name, output(out), Map.of("dataset", name));
-        return new Job.Submission<>(SelfTrain.class, id, request, shown, SelfTrainResult.class, finish);
+        WorkflowOptions shown = shown(id, action, name, output(out), Map.of("dataset", name));
+        return new Job.Submission<>(JobKind.SELF_TRAINING, request, shown, SelfTrainResult.class, finish);
     }
 
     /** The settings of a request, which names places as every worker finds them. */
@@ -144,10 +125,7 @@ public final class Submissions {
     }
 
     private static String absolute(String place) {
-        return Location.of(place)
-                .path()
-                .map(path -> path.toAbsolutePath().normalize().toString())
-                .orElse(place);
+        return Location.of(place).path().isPresent() ? RunFolder.root(place).toString() : place;
     }
 
     /** A path is looked at here, so that a typing error is refused before the job starts. */
@@ -166,8 +144,10 @@ public final class Submissions {
         return "Output: " + Markdown.longCode(uri);
     }
 
-    private static WorkflowOptions shown(String action, String name, String details, Map<String, Object> memo) {
+    private static WorkflowOptions shown(
+            String id, String action, String name, String details, Map<String, Object> memo) {
         return WorkflowOptions.newBuilder()
+                .setWorkflowId(id)
                 .setStaticSummary(action + " " + Markdown.code(name))
                 .setStaticDetails(details)
                 .setMemo(memo)

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -40,6 +41,7 @@ import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -77,35 +79,48 @@ final class SummaryWriter {
         this.labelledBy = labelledBy;
         this.outputs = outputs;
         storage = outputs.storage();
-        folder = Location.of(outputs.folder().uri());
+        folder = outputs.folder().root();
     }
 
     /** Writes the report, and then run.json. */
     LabelJob.Labelled write(DatasetResult result, Instant started, Instant ended) {
         RunSummary summary = build(result, started, ended);
         ArtifactStore store = storage.artifacts();
-        CheckedTracks checked =
-                new CheckedTracks(storage.files(), outputs.folder().uri(), store, result.outcomes());
+        CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
         StepProgress images = outputs.progress().tally("images in the report");
-        new HtmlReport(
-                        video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images),
-                        checked::of,
-                        outputs.progress())
+        Function<VideoInfo, FrameSource> frames =
+                video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images);
+        new HtmlReport(frames, checked::of, outputs.progress())
                 .write(outputs.folder().local(), summary, new Outcomes(store).labelled(result.outcomes()), store);
-        outputs.publishLocal(OutputNames.REPORT);
-        outputs.publishLocal(OutputNames.PREVIEW);
+        upload(OutputNames.REPORT);
+        upload(OutputNames.PREVIEW);
         writeWithoutReport(result, summary);
         // Videos are read from the store, which will be closed.
-        return new LabelJob.Labelled(summary.listing(1), outputs.folder().name(OutputNames.REPORT), folder);
+        return new LabelJob.Labelled(
+                summary.listing(1), folder.resolve(OutputNames.REPORT).toString(), folder);
     }
 
-    /** Writes run.json alone; the report takes longer than the labels. */
+    /** Writes run.json alone, and which run in the store the labels are of; the report takes longer than the labels. */
     void writeWithoutReport(DatasetResult result, RunSummary summary) {
-        new StoredLabels(storage).record(outputs, result);
-        outputs.write(OutputNames.SUMMARY, out -> {
+        new StoredLabels(storage)
+                .inStore(folder, run -> run.digest().equals(result.digest()))
+                .ifPresent(run -> write(OutputNames.RUN, out -> out.write(run.json())));
+        write(OutputNames.SUMMARY, out -> {
             JSON.writeValue(out, summary);
             out.write('\n');
         });
+    }
+
+    private void write(String file, Content content) {
+        storage.files().write(Location.of(outputs.folder().local().resolve(file)), content);
+        upload(file);
+    }
+
+    /** Brings a file from this machine to an output folder in S3. */
+    private void upload(String file) {
+        if (folder.path().isEmpty()) {
+            storage.files().copy(Location.of(outputs.folder().local().resolve(file)), folder.resolve(file));
+        }
     }
 
     RunSummary build(DatasetResult result, Instant started, Instant ended) {
@@ -121,30 +136,23 @@ final class SummaryWriter {
             List<FrameRange> marked = FrameRanges.with(complete.of(info), givenCompletely(info));
             return video(video, Coverage.of(info, store).ignored(), waiting.complete(info.digest(), marked));
         };
+        int failed = result.failedVideos();
+        Counts counts = new Counts(
+                result.videos() - failed, failed, result.frames(), result.masks(), result.tracks(), result.segments());
         return new RunSummary(
                 RunSummary.FORMAT_VERSION,
                 name,
-                result.failedVideos() == 0 ? "done" : "doneWithSkippedVideos",
+                failed == 0 ? "done" : "doneWithSkippedVideos",
                 prompted ? Provenance.of(labelledBy).withPrompts().toString() : labelledBy,
                 BuildInfo.versions(),
                 started.truncatedTo(ChronoUnit.SECONDS).toString(),
                 seconds,
                 result.frames() / Math.max(seconds, 1e-3),
-                new Counts(
-                        result.videos() - result.failedVideos(),
-                        result.failedVideos(),
-                        result.frames(),
-                        result.masks(),
-                        result.tracks(),
-                        result.segments()),
+                counts,
                 result.classes().orElse(null),
                 prompted ? prompts() : null,
                 estimate(result).orElse(null),
-                new Digests(
-                        inputsDigest(labelled),
-                        outputs.digest(OutputNames.ANNOTATIONS),
-                        outputs.digest(OutputNames.SEGMENTS),
-                        result.digest()),
+                digests(result, labelled),
                 models(result.stats()),
                 withRest(steps(result.stats()), seconds),
                 GpuUse.of(result.stats(), config.pipeline()),
@@ -174,10 +182,9 @@ final class SummaryWriter {
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
     private Optional<Estimate> estimate(DatasetResult result) {
-        Outcomes outcomes = new Outcomes(storage.artifacts());
         return RunManifest.find(storage.artifacts(), folder.uri())
                 .filter(run -> run.digest().equals(result.digest()))
-                .map(run -> outcomes.labelled(run.references().get(0)))
+                .map(new StoredLabels(storage)::found)
                 .flatMap(found -> Sample.read(storage.files(), folder, found))
                 .flatMap(Sample::estimate);
     }
@@ -186,19 +193,16 @@ final class SummaryWriter {
     private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled) {
         List<String> warnings = new ArrayList<>(result.warnings());
         // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
-        if (!config.pipeline().plan().labelsGivenFramesAlone()
-                && 2 * result.masks() < result.frames()
-                && 2 * result.masks() < result.frames() - idleFrames(labelled)) {
-            warnings.add("most frames have no mask (" + result.masks() + " masks in " + result.frames() + " frames); "
-                    + likelyCause(result));
+        if (!config.pipeline().plan().labelsGivenFramesAlone() && 2 * result.masks() < result.frames()) {
+            long idle = Streams.stream(labelled)
+                    .mapToLong(video -> video.info().footage().idleFrames())
+                    .sum();
+            if (2 * result.masks() < result.frames() - idle) {
+                String counts = result.masks() + " masks in " + result.frames() + " frames";
+                warnings.add("most frames have no mask (" + counts + "); " + likelyCause(result));
+            }
         }
         return warnings;
-    }
-
-    private static long idleFrames(Iterable<VideoResult> labelled) {
-        return Streams.stream(labelled)
-                .mapToLong(video -> video.info().footage().idleFrames())
-                .sum();
     }
 
     private String likelyCause(DatasetResult result) {
@@ -241,16 +245,14 @@ final class SummaryWriter {
     }
 
     private static List<Model> models(List<StepStats> stats) {
-        return stats.stream()
-                .flatMap(step -> step.models().stream()
-                        .map(used -> new Model(
-                                step.step(),
-                                used.name(),
-                                used.sha256(),
-                                used.engine(),
-                                used.precision(),
-                                used.randomWeights())))
-                .toList();
+        List<Model> models = new ArrayList<>();
+        for (StepStats step : stats) {
+            for (ModelUse use : step.models()) {
+                models.add(new Model(
+                        step.step(), use.name(), use.sha256(), use.engine(), use.precision(), use.randomWeights()));
+            }
+        }
+        return models;
     }
 
     private static List<Step> steps(List<StepStats> stats) {
@@ -269,12 +271,11 @@ final class SummaryWriter {
                 .toList();
     }
 
-    private static String inputsDigest(Iterable<VideoResult> labelled) {
-        Sha256 digest = new Sha256();
-        for (VideoResult video : labelled) {
-            digest.bytes(video.info().digest().getBytes(StandardCharsets.US_ASCII));
-        }
-        return digest.hex();
+    private Digests digests(DatasetResult result, Iterable<VideoResult> labelled) {
+        Sha256 inputs = new Sha256();
+        labelled.forEach(video -> inputs.bytes(video.info().digest().getBytes(StandardCharsets.US_ASCII)));
+        String annotations = outputs.digest(OutputNames.ANNOTATIONS);
+        return new Digests(inputs.hex(), annotations, outputs.digest(OutputNames.SEGMENTS), result.digest());
     }
 
     private record CountedFrames(FrameSource frames, StepProgress progress) implements FrameSource {

@@ -16,11 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.ToDoubleBiFunction;
 import java.util.stream.Collectors;
 
-/** Finds out which videos of an output folder the tasks of a file from CVAT show, by their names and their tracks. */
-final class TaskVideos {
+/**
+ * Finds out which videos of an output folder the tasks of a file from CVAT show, by their names and their tracks.
+ *
+ * @param out what messages call the folder
+ * @param videos by id
+ * @param evidence as {@link CvatImport#evidence}
+ */
+record TaskVideos(String out, Map<String, VideoResult> videos, ToDoubleBiFunction<CvatTask, VideoResult> evidence) {
     /** A task and the id of its video. */
     record TaskVideo(CvatTask task, String video) {}
 
@@ -33,67 +40,40 @@ final class TaskVideos {
     /** By how much the evidence for a video must exceed that for any other. */
     private static final double LEAD = 0.2;
 
-    private final CvatImport file;
-    private final String out;
-    private final Map<String, VideoResult> videos;
-    private final ToDoubleBiFunction<CvatTask, VideoResult> evidence;
-    private final VideoNames names;
-    private final List<String> left = new ArrayList<>();
-
-    /**
-     * @param out what messages call the folder
-     * @param videos by id
-     * @param evidence as {@link CvatImport#evidence}
-     */
-    TaskVideos(
-            CvatImport file,
-            String out,
-            Map<String, VideoResult> videos,
-            ToDoubleBiFunction<CvatTask, VideoResult> evidence) {
-        this.file = file;
-        this.out = out;
-        this.videos = videos;
-        this.evidence = evidence;
-        names = new VideoNames(Maps.transformValues(
-                videos, video -> Location.of(video.info().source().uri()).name()));
-    }
-
     /**
      * The tasks whose videos are there.
      *
      * @param wanted the only video that counts
+     * @param left is told of each task that is left out
      */
-    List<TaskVideo> find(Optional<String> wanted) {
-        wanted.filter(id -> !videos.containsKey(id)).ifPresent(id -> {
-            throw badInput(out, "has no video " + id + "; it has " + listed());
-        });
-        List<CvatTask> tasks = file.tasks();
+    List<TaskVideo> find(List<CvatTask> tasks, Optional<String> wanted, Consumer<String> left) {
+        if (wanted.isPresent() && !videos.containsKey(wanted.get())) {
+            throw badInput(out, "has no video " + wanted.get() + "; it has " + listed());
+        }
+        VideoNames names = new VideoNames(Maps.transformValues(
+                videos, video -> Location.of(video.info().source().uri()).name()));
+        Optional<String> only = videos.size() == 1 ? videos.keySet().stream().findFirst() : Optional.empty();
         List<TaskVideo> found = new ArrayList<>();
         for (CvatTask task : tasks) {
-            Optional<String> id = tasks.size() == 1 ? wanted.or(() -> only(task)) : video(task);
+            Optional<String> id =
+                    tasks.size() == 1 ? wanted.or(() -> video(task, names)).or(() -> only) : video(task, names);
             if (id.isPresent() && wanted.orElse(id.get()).equals(id.get())) {
                 found.add(new TaskVideo(task, id.get()));
             } else {
-                left.add("the task " + task + " is left out, because " + out + " has no such video, only " + listed());
+                left.accept(
+                        "the task " + task + " is left out, because " + out + " has no such video, only " + listed());
             }
         }
         if (found.isEmpty()) {
-            throw badInput(
-                    out,
-                    "none of its videos is known as that of "
-                            + tasks.stream().map(CvatTask::toString).collect(Collectors.joining(", "))
-                            + "; say by --video which one it is: " + listed());
+            String all = tasks.stream().map(CvatTask::toString).collect(Collectors.joining(", "));
+            String remedy = "; say by --video which one it is: " + listed();
+            throw badInput(out, "none of its videos is known as that of " + all + remedy);
         }
         return found;
     }
 
-    private Optional<String> only(CvatTask task) {
-        return video(task)
-                .or(() -> videos.size() == 1 ? videos.keySet().stream().findFirst() : Optional.empty());
-    }
-
     /** Tracks say more than a name, which cameras reuse. Videos of other names are read only where those of the name do not fit. */
-    private Optional<String> video(CvatTask task) {
+    private Optional<String> video(CvatTask task, VideoNames names) {
         List<String> named = names.find(task.names());
         return shown(task, named, CvatImport.SAME_VIDEO)
                 .or(() -> task.hasNumbers() ? shown(task, videos.keySet(), OF_ANY_NAME) : Optional.empty())
@@ -103,28 +83,20 @@ final class TaskVideos {
     /** The video that the tracks of a task speak for; empty where they speak about as well for one of other content. */
     private Optional<String> shown(CvatTask task, Collection<String> ids, double least) {
         record Candidate(String id, String digest, double evidence) {}
-        List<Candidate> ranked = ids.stream()
-                .map(id -> {
-                    VideoResult video = Objects.requireNonNull(videos.get(id));
-                    return new Candidate(id, video.info().digest(), evidence.applyAsDouble(task, video));
-                })
-                .sorted(Comparator.comparingDouble(Candidate::evidence).reversed())
-                .toList();
-        return ranked.stream()
-                .findFirst()
-                .filter(best -> best.evidence() >= least)
-                .filter(best -> ranked.stream()
-                        .allMatch(other ->
-                                other.digest().equals(best.digest()) || other.evidence() <= best.evidence() - LEAD))
+        List<Candidate> all = new ArrayList<>();
+        for (String id : ids) {
+            VideoResult video = Objects.requireNonNull(videos.get(id));
+            all.add(new Candidate(id, video.info().digest(), evidence.applyAsDouble(task, video)));
+        }
+        return all.stream()
+                .max(Comparator.comparingDouble(Candidate::evidence))
+                .filter(best -> best.evidence >= least)
+                .filter(best -> all.stream()
+                        .allMatch(one -> one.digest.equals(best.digest) || one.evidence <= best.evidence - LEAD))
                 .map(Candidate::id);
     }
 
     private String listed() {
         return FolderListing.some(List.copyOf(videos.keySet()), LISTED);
-    }
-
-    /** The tasks that were left out, a line for each. */
-    List<String> left() {
-        return left;
     }
 }

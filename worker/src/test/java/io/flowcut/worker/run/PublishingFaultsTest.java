@@ -273,7 +273,7 @@ class PublishingFaultsTest {
         DatasetRequest request = new DatasetRequest(
                 "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
-        return () -> new RequestedLabels(storage, CONFIG).publish(labels);
+        return () -> RequestedLabels.publish(labels, storage, CONFIG);
     }
 
     /** A project in which FlowCut's track of each video gave way to a drawn one. */
@@ -377,7 +377,7 @@ class PublishingFaultsTest {
         DatasetRequest request = new DatasetRequest(
                 "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
-        assertThatThrownBy(() -> new RequestedLabels(storage, CONFIG).publish(labels))
+        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");
         assertThat(files()).doesNotContainKey(OutputNames.SUMMARY);
     }

@@ -1,0 +1,119 @@
+package io.flowcut.worker.run;
+
+import com.fasterxml.jackson.databind.MappingIterator;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactSink;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.classes.ClassDefinitions.Definition;
+import io.flowcut.activities.classes.ClassFile;
+import io.flowcut.activities.formats.labels.LabelSummary;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.propose.prompts.PromptReader;
+import io.flowcut.activities.video.input.InputResolver;
+import io.flowcut.activities.video.input.KnownVideos;
+import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.upgrade.AddedFields;
+import io.flowcut.workflows.video.VideoSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Turns inputs into the request of a labelling. Its manifest, prompts and classes go to the store.
+ *
+ * @param attributes whether the service knows our search attributes
+ * @param notes is told what was read of the prompts
+ */
+public record Preparation(Storage storage, boolean attributes, StepProgress progress, Consumer<String> notes) {
+    /** A list may give each of its videos other prompts. */
+    private static final int NOTED = 10;
+
+    /**
+     * The request for the inputs of a job. The output folder remembers the ids of their videos.
+     *
+     * @param output URI of the folder that the workers write to
+     * @param check throws where the request may not write to the folder
+     */
+    DatasetRequest request(LabelJob job, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
+        Location folder = Location.of(RunManifest.published(output));
+        KnownVideos known = new StoredLabels(storage).videos(folder);
+        Found found = find(job.inputs(), config, known, videos -> List.of());
+        DatasetRequest request = request(job.name(), found.videos(), config, output);
+        check.accept(request);
+        known.write(storage.files(), folder);
+        found.keepSummaries(storage.files(), folder);
+        return request;
+    }
+
+    /** The request for videos that were found. */
+    DatasetRequest request(String name, List<VideoSource> videos, PipelineConfig config, String output) {
+        PipelineConfig withClasses = JobClasses.read(config, storage);
+        try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
+            videos.forEach(video -> sink.write(Json.line(video)));
+            boolean newer = AddedFields.inUse(videos);
+            return new DatasetRequest(
+                    name, sink.commit(), videos.size(), withClasses, output, attributes, Optional.empty(), newer);
+        }
+    }
+
+    /**
+     * The videos of the inputs, with their prompts in the store.
+     *
+     * @param prompts what was read of each file or folder of labels
+     */
+    record Found(List<VideoSource> videos, List<LabelSummary> prompts) {
+        /** Leaves them in an output folder for whoever writes its run.json. */
+        void keepSummaries(FileSystem files, Location folder) {
+            if (!prompts.isEmpty()) {
+                files.write(folder.resolve(OutputNames.PROMPTS), out -> out.write(Json.bytes(prompts)));
+            }
+        }
+    }
+
+    /** @param further is given the videos of the inputs, and names others that prompts may be for; they come last */
+    Found find(
+            List<String> inputs, PipelineConfig config, KnownVideos known, UnaryOperator<List<VideoSource>> further) {
+        InputResolver resolver = new InputResolver(storage, config.footage());
+        StepProgress counted = progress.counting("videos found", 0);
+        List<VideoSource> videos = new ArrayList<>(resolver.resolve(inputs, known, counted::finished));
+        videos.addAll(further.apply(videos));
+        if (!config.prompts().given() && resolver.prompts().isEmpty()) {
+            return new Found(videos, List.of());
+        }
+        ClassesConfig classes = config.classes();
+        List<Definition> wanted = classes.byText() ? ClassFile.of(storage.files(), classes.names()) : List.of();
+        PromptReader reader = new PromptReader(storage, config, wanted, progress);
+        Found found = new Found(reader.process(videos, resolver.prompts()), reader.summaries());
+        found.prompts().stream().limit(NOTED).map(LabelSummary::line).forEach(notes);
+        int more = found.prompts().size() - NOTED;
+        if (more > 0) {
+            notes.accept("run.json will have the same of " + more + " more sets of prompts");
+        }
+        return found;
+    }
+
+    /** Reads the manifest of a request, a video at a time. */
+    static void forEachVideo(Storage storage, DatasetRequest request, Consumer<VideoSource> action) {
+        try (InputStream in = storage.artifacts().open(request.manifest());
+                MappingIterator<VideoSource> videos =
+                        Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
+            while (videos.hasNextValue()) {
+                action.accept(videos.nextValue());
+            }
+        } catch (IOException e) {
+            String manifest = request.manifest().uri();
+            throw FlowCutException.storage(manifest, "the manifest cannot be read: " + e.getMessage(), e);
+        }
+    }
+}
