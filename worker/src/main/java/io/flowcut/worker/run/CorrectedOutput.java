@@ -114,7 +114,7 @@ public final class CorrectedOutput {
         return read(files, file, type).orElseThrow(() -> badInput(file, "no such file"));
     }
 
-    private static <T> Optional<T> read(FileSystem files, Location file, Class<T> type) {
+    static <T> Optional<T> read(FileSystem files, Location file, Class<T> type) {
         byte[] content = files.read(file).orElse(null);
         try {
             return content == null ? Optional.empty() : Optional.ofNullable(Json.COMPACT.readValue(content, type));

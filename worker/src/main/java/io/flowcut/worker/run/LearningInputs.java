@@ -128,8 +128,13 @@ public final class LearningInputs {
         PromptsConfig earlier =
                 ConfigLoader.ofRun(summary.path("config")).pipeline().prompts();
         boolean partial = earlier.addMissing() || settings.prompts().addMissing();
-        return Settings.with(
-                settings, Map.of("prompts", Settings.with(earlier, Map.of("learn", true, "addMissing", partial))));
+        // A relative path is one of the directory in which the output was labelled.
+        String path = CorrectedOutput.read(files, folder.resolve(Preparation.PROMPTS_PLACE), JsonNode.class)
+                .map(places -> places.path(earlier.path()).textValue())
+                .filter(place -> files.stat(Location.of(place)).isPresent())
+                .orElse(earlier.path());
+        Map<String, Object> changed = Map.of("path", path, "learn", true, "addMissing", partial);
+        return Settings.with(settings, Map.of("prompts", Settings.with(earlier, changed)));
     }
 
     /** The videos of an output folder that have corrections, by the URIs at which they lie now. */

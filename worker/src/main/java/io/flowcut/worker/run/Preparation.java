@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -38,6 +39,9 @@ import java.util.function.UnaryOperator;
 public record Preparation(Storage storage, boolean attributes, StepProgress progress, Consumer<String> notes) {
     /** A list may give each of its videos other prompts. */
     private static final int NOTED = 10;
+
+    /** In an output folder: the absolute path of its prompts, under the relative one that run.json has. */
+    static final String PROMPTS_PLACE = OutputNames.OWN + "/prompts-place.json";
 
     /**
      * The request for the inputs of a job. The output folder remembers the ids of their videos.
@@ -53,6 +57,11 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
         check.accept(request);
         known.write(storage.files(), folder);
         found.keepSummaries(storage.files(), folder);
+        String prompts = config.prompts().path();
+        if (!prompts.isEmpty() && !prompts.equals(Submissions.absolute(prompts))) {
+            byte[] place = Json.bytes(Map.of(prompts, Submissions.absolute(prompts)));
+            storage.files().write(folder.resolve(PROMPTS_PLACE), out -> out.write(place));
+        }
         return request;
     }
 

@@ -124,7 +124,7 @@ public final class Submissions {
         return settings;
     }
 
-    private static String absolute(String place) {
+    static String absolute(String place) {
         return Location.of(place).path().isPresent() ? RunFolder.root(place).toString() : place;
     }
 
