@@ -30,11 +30,9 @@ public final class ComparedTracks {
      */
     record Line(String videoId, String found, String change, List<Matched> tracks) {
         static Line of(VideoResult video, String change, List<Matched> all) {
-            return new Line(
-                    video.videoId(),
-                    video.tracks().sha256(),
-                    change,
-                    all.stream().filter(track -> track.unmatched() > 0).toList());
+            List<Matched> lacking =
+                    all.stream().filter(one -> one.unmatched() > 0).toList();
+            return new Line(video.videoId(), video.tracks().sha256(), change, lacking);
         }
     }
 

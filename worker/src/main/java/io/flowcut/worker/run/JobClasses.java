@@ -76,10 +76,8 @@ final class JobClasses {
                     config.examples(), "has no example of any of the classes, only of " + String.join(", ", shown));
         }
         if (!lacking.isEmpty()) {
-            LOG.warn(
-                    "{}: has no example of {}, so no track gets such a name",
-                    config.examples(),
-                    String.join(", ", lacking));
+            String names = String.join(", ", lacking);
+            LOG.warn("{}: has no example of {}, so no track gets such a name", config.examples(), names);
         }
         return new ClassDefinitions(listed, examples);
     }
@@ -106,11 +104,10 @@ final class JobClasses {
                 .distinct()
                 .toList();
         if (shown.isEmpty()) {
-            throw badInput(
-                    given,
-                    labels.isPresent()
-                            ? "no track there was named by a person; name some in CVAT, and import them with --classes"
-                            : "no examples; expected a folder of images for each class, such as mouse/1.jpg");
+            String cause = labels.isPresent()
+                    ? "no track there was named by a person; name some in CVAT, and import them with --classes"
+                    : "no examples; expected a folder of images for each class, such as mouse/1.jpg";
+            throw badInput(given, cause);
         }
         order.retainAll(shown);
         order.addAll(shown);

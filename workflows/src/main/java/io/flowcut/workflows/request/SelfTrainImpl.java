@@ -101,13 +101,11 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
         track(new StagesReached(stages, finished, Optional.empty(), Stage.RUNNING, ""));
         awaitRunning();
         String id = stage.workflowId(Workflow.getInfo().getWorkflowId());
-        ChildWorkflowStub child = Workflow.newUntypedChildWorkflowStub(
-                stage.workflowType(),
-                ChildWorkflowOptions.newBuilder()
-                        .setWorkflowId(id)
-                        .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE)
-                        .setStaticSummary("The stage " + stage.label() + " of " + Markdown.code(stages.name()))
-                        .build());
+        ChildWorkflowOptions.Builder options = ChildWorkflowOptions.newBuilder()
+                .setWorkflowId(id)
+                .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE)
+                .setStaticSummary("The stage " + stage.label() + " of " + Markdown.code(stages.name()));
+        ChildWorkflowStub child = Workflow.newUntypedChildWorkflowStub(stage.workflowType(), options.build());
         Promise<R> result = child.executeAsync(type, arguments);
         // An assembly is short, and cannot be paused.
         if (stage != SelfTrainStage.ASSEMBLE) {

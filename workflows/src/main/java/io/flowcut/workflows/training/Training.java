@@ -37,9 +37,6 @@ import org.slf4j.Logger;
  * counts only if its metrics are better: otherwise it is the last, and the best model is kept.
  */
 public abstract class Training extends StagedWorkflow implements TrainingControls {
-    /** Name of the memo that leads to the run on the tracking server. */
-    private static final String RUN_MEMO = "mlflow.run";
-
     static final ActivityStubs<TrainingActivities> TRAINER = activities(TrainingActivities.class, TaskQueues.TRAINING);
     private static final Logger LOG = Workflow.getLogger(Training.class);
 
@@ -154,7 +151,7 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
     private Tracked noteRun(Tracked told) {
         if (told.runUrl().isPresent() && !runUrl.equals(told.runUrl())) {
             runUrl = told.runUrl();
-            Workflow.upsertMemo(Map.of(RUN_MEMO, runUrl.get()));
+            Workflow.upsertMemo(Map.of("mlflow.run", runUrl.get()));
             show();
         }
         return told;

@@ -34,20 +34,16 @@ public record Box(
 
     /** The smallest box around both. */
     public Box with(Box other) {
-        return between(
-                Math.min(left, other.left),
-                Math.min(top, other.top),
-                Math.max(right(), other.right()),
-                Math.max(bottom(), other.bottom()));
+        int right = Math.max(right(), other.right());
+        int bottom = Math.max(bottom(), other.bottom());
+        return between(Math.min(left, other.left), Math.min(top, other.top), right, bottom);
     }
 
     /** What it shares with another one; without area where that is nothing. */
     public Box within(Box other) {
-        return between(
-                Math.max(left, other.left),
-                Math.max(top, other.top),
-                Math.min(right(), other.right()),
-                Math.min(bottom(), other.bottom()));
+        int right = Math.min(right(), other.right());
+        int bottom = Math.min(bottom(), other.bottom());
+        return between(Math.max(left, other.left), Math.max(top, other.top), right, bottom);
     }
 
     /** Whether it shares a pixel with another one. */

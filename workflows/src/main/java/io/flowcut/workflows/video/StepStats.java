@@ -2,9 +2,8 @@ package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What a step did.
@@ -64,14 +63,14 @@ public record StepStats(
         if (!step.equals(other.step)) {
             throw new IllegalArgumentException(step + " is not " + other.step);
         }
-        Set<ModelUse> all = new LinkedHashSet<>(models);
-        all.addAll(other.models);
+        List<ModelUse> all =
+                Stream.concat(models.stream(), other.models.stream()).distinct().toList();
         return new StepStats(
                 step,
                 computed + other.computed,
                 lost + other.lost,
                 reused + other.reused,
                 seconds + other.seconds,
-                List.copyOf(all));
+                all);
     }
 }

@@ -27,9 +27,4 @@ public record VideoCheckpoint(
                 info.probeSeconds() > 0 ? List.of(StepStats.timed("probe", info.probeSeconds())) : List.of();
         return new VideoCheckpoint(info.probedIn(0), 0, stats, startedMillis, List.of());
     }
-
-    /** Whether masks are to be refined, since objects were found in the whole video. */
-    boolean objectsFound() {
-        return !shots.isEmpty();
-    }
 }

@@ -125,7 +125,8 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
 
         stage("chunks");
         ChunkRequest all = new ChunkRequest(info, new FrameRange(0, info.frames()), config);
-        if (!state.objectsFound()) {
+        // Shots are known once the objects were found.
+        if (state.shots().isEmpty()) {
             if (config.plan().needsFlow()) {
                 ChunkPass.Work onHost = (chunk, stages, done) -> new HostRun(chunk, this, done).process(stages);
                 state = pass(request, state, config.plan().onHost(), length -> config.chunk(), onHost);
