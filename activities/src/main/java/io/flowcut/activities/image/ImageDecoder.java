@@ -5,7 +5,6 @@ import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
 import java.awt.image.DataBuffer;
 import java.awt.image.Raster;
 import java.io.ByteArrayInputStream;
@@ -145,7 +144,7 @@ public final class ImageDecoder {
                 Arrays.setAll(levels, i -> levels[i] >>> 24);
             }
             int most = Arrays.stream(levels).max().orElseThrow();
-            return Optional.of(BinaryMask.where(width, height, new Box(0, 0, width, height), i -> 2 * levels[i] > most))
+            return Optional.of(BinaryMask.where(width, height, i -> 2 * levels[i] > most))
                     .filter(mask -> most > 0 && mask.area() < levels.length);
         } catch (IOException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": the image is damaged and cannot be decoded", e);

@@ -3,7 +3,6 @@ package io.flowcut.activities.image;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -44,7 +43,6 @@ public final class MaskImage {
         if (brightest == 0) {
             throw FlowCutException.badInput(file, "the mask is empty: all of it is black");
         }
-        Box all = new Box(0, 0, image.width(), image.height());
-        return BinaryMask.where(all.width(), all.height(), all, shown.and(i -> 2 * level.applyAsInt(i) > brightest));
+        return BinaryMask.where(image.width(), image.height(), shown.and(i -> 2 * level.applyAsInt(i) > brightest));
     }
 }

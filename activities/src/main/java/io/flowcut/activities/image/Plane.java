@@ -45,8 +45,7 @@ public record Plane(int width, int height, byte[] values) {
 
     /** The mask of the pixels, by their indices, that pass a test. */
     public Plane where(IntPredicate inside) {
-        BinaryMask mask = BinaryMask.where(width, height, all(), inside);
-        return new Plane(width, height, mask.pixels());
+        return new Plane(width, height, BinaryMask.where(width, height, inside).pixels());
     }
 
     public Plane above(double level) {

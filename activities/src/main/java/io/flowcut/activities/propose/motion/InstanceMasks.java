@@ -11,7 +11,6 @@ import io.flowcut.activities.propose.motion.InstanceVote.Instance;
 import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.workflows.config.InstancesConfig;
-import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -132,7 +131,7 @@ record InstanceMasks(int rows, int columns, List<FlowPair> flows, InstancesConfi
         double most = Arrays.stream(kept).mapToDouble(k -> motions[k]).max().orElse(1);
         List<FrameObject> masks = new ArrayList<>();
         for (int k : kept) {
-            BinaryMask inside = BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), i -> owners[i] == k);
+            BinaryMask inside = BinaryMask.where(columns, rows, i -> owners[i] == k);
             double score =
                     trust[k] * Math.min(1, sums[k] / areas[k]) * (1 - STILL * (1 - Math.sqrt(motions[k] / most)));
             masks.add(new FrameObject(Rle.encode(inside), score).with(new Identity(first, k, false), null, null));
