@@ -37,6 +37,7 @@ final class DatasetVideos {
      * @param ignored the pixels that were not looked at; null where there are none
      * @param split the side that an annotated dataset has it on, {@code train} or {@code val}; null where it says none
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     record IndexedVideo(
             String videoId,
             String uri,
@@ -48,11 +49,9 @@ final class DatasetVideos {
             long offset,
             int segments,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Rle ignored,
+            @Nullable Rle ignored,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String split) {
+            @Nullable String split) {
         /** Whether its labels are those of an annotated dataset, and not FlowCut's. */
         boolean annotated() {
             return labelledBy.has(Provenance.Source.ANNOTATED_DATASET);
@@ -95,10 +94,9 @@ final class DatasetVideos {
                         .add(new Source(segments, video));
             }
         });
-        Comparator<Source> order = Comparator.<Source, String>comparing(
-                        source -> source.video().videoId())
-                .thenComparing(source -> source.video().uri())
-                .thenComparing(Source::segments);
+        Comparator<IndexedVideo> byName =
+                Comparator.comparing(IndexedVideo::videoId).thenComparing(IndexedVideo::uri);
+        Comparator<Source> order = Comparator.comparing(Source::video, byName).thenComparing(Source::segments);
         Multiset<String> ids = HashMultiset.create();
         for (List<Source> sources : byDigest.values()) {
             sources.sort(order);

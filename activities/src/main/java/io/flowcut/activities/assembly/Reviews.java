@@ -1,5 +1,7 @@
 package io.flowcut.activities.assembly;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -12,11 +14,9 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** What people said in the reviews of a dataset's labels. It is read from run.json, since older workers would refuse it in a selection. */
@@ -28,7 +28,7 @@ final class Reviews {
     private final Map<List<String>, List<FrameRange>> complete = new HashMap<>();
 
     /** By the SHA-256 of a video. */
-    private final Map<String, Set<TrackMask>> negatives = new HashMap<>();
+    private final SetMultimap<String, TrackMask> negatives = HashMultimap.create();
 
     private final Map<String, Estimate> estimates = new TreeMap<>();
     private boolean corrected;
@@ -55,16 +55,14 @@ final class Reviews {
         for (List<TrackMask> masks : corrections.deleted()) {
             int count = Math.min(NEGATIVES, masks.size());
             for (int i = 0; i < count; i++) {
-                negatives
-                        .computeIfAbsent(video.digest(), any -> new HashSet<>())
-                        .add(masks.get((2 * i + 1) * masks.size() / (2 * count)));
+                negatives.put(video.digest(), masks.get((2 * i + 1) * masks.size() / (2 * count)));
             }
         }
     }
 
     /** Some masks of each track that people deleted. */
     List<TrackMask> negatives(DatasetVideo video) {
-        return negatives.getOrDefault(video.video().digest(), Set.of()).stream()
+        return negatives.get(video.video().digest()).stream()
                 .sorted(Comparator.comparingInt(TrackMask::frame)
                         .thenComparing(mask -> mask.mask().compressed())
                         .thenComparing(TrackMask::score))

@@ -45,12 +45,7 @@ final class SegmentFile implements AutoCloseable {
      */
     record Entry(String videoId, List<String> files, Segment segment) {}
 
-    /**
-     * Opens the segments of an output folder.
-     *
-     * @param digest SHA-256 that the file must have
-     * @throws FlowCutException of type BadInput when there are none, or others
-     */
+    /** @throws FlowCutException of type BadInput when the file is missing, or has another SHA-256 */
     SegmentFile(LabelFiles files, String folder, String digest) {
         this.files = files;
         this.folder = folder;

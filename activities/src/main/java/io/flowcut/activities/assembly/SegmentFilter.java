@@ -9,6 +9,7 @@ import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -70,9 +71,19 @@ final class SegmentFilter {
                 return Optional.empty();
             }
         }
-        List<Segment.SegmentObject> kept = segment.objects().stream()
-                .filter(object -> passes(object, frames))
-                .toList();
+        List<Segment.SegmentObject> kept = new ArrayList<>();
+        for (Segment.SegmentObject object : segment.objects()) {
+            Verdict verdict = judge(object, frames);
+            if (verdict == Verdict.LOW_SCORE) {
+                score++;
+            } else if (verdict == Verdict.SMALL) {
+                area++;
+            } else if (!matches(object)) {
+                iou++;
+            } else {
+                kept.add(object);
+            }
+        }
         if (kept.isEmpty()) {
             empty++;
             return Optional.empty();
@@ -82,29 +93,16 @@ final class SegmentFilter {
 
     /** Segments of a video whose objects have the very masks of an earlier one, as in a video that stands still, count once. */
     boolean isNew(Segment segment) {
-        boolean first = seen.add(digest(segment.objects()));
-        duplicates += first ? 0 : 1;
-        return first;
-    }
-
-    private static String digest(List<Segment.SegmentObject> objects) {
         Sha256 digest = new Sha256();
-        for (Segment.SegmentObject object : objects) {
+        for (Segment.SegmentObject object : segment.objects()) {
             digest.text("object " + object.score());
             for (Rle mask : object.masks()) {
                 digest.text(mask.width() + "x" + mask.height()).text(mask.compressed());
             }
         }
-        return digest.hex();
-    }
-
-    private boolean passes(Segment.SegmentObject object, List<Integer> frames) {
-        Verdict verdict = judge(object, frames);
-        boolean passes = verdict == Verdict.KEPT && matches(object);
-        score += verdict == Verdict.LOW_SCORE ? 1 : 0;
-        area += verdict == Verdict.SMALL ? 1 : 0;
-        iou += verdict == Verdict.KEPT && !passes ? 1 : 0;
-        return passes;
+        boolean first = seen.add(digest.hex());
+        duplicates += first ? 0 : 1;
+        return first;
     }
 
     Verdict judge(Segment.SegmentObject object, List<Integer> frames) {

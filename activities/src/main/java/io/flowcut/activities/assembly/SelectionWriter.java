@@ -70,7 +70,6 @@ final class SelectionWriter implements AutoCloseable {
         return written == 0;
     }
 
-    /** @param read as in the selection */
     SegmentSelection commit(String labels, Dropped dropped, List<String> warnings, List<String> classes, String read) {
         try (ArtifactSink videos = store.create(TYPE)) {
             index.forEach(video -> videos.write(Json.line(video)));

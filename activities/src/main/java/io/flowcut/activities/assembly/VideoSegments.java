@@ -42,7 +42,6 @@ import java.util.stream.Stream;
 record VideoSegments(Path folder, AssemblyConfig config) {
     private static final ObjectReader READER = Json.COMPACT.readerFor(SelectedSegment.class);
 
-    /** Is told one segment after the other. */
     interface Visitor {
         void visit(SelectedSegment segment) throws IOException;
     }
@@ -53,6 +52,7 @@ record VideoSegments(Path folder, AssemblyConfig config) {
      * @param given its objects in that frame that people gave or checked
      */
     private record Choice(long given, double meanScore, Source source) {
+
         private static final Comparator<Source> ORDER = Comparator.comparing(Source::segments)
                 .thenComparing(source -> source.video().offset());
         private static final Comparator<Choice> BEST_LAST = Comparator.comparingLong(Choice::given)

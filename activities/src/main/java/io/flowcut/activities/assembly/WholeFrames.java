@@ -1,5 +1,6 @@
 package io.flowcut.activities.assembly;
 
+import io.flowcut.activities.assembly.SegmentFilter.Verdict;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Sha256;
@@ -60,8 +61,10 @@ final class WholeFrames {
 
     /** A pair of the matching with the objects that pass the filters; empty where it is dropped. */
     Optional<Segment> pair(Segment matched) {
-        Optional<Segment> pair =
-                filter.process(matched).flatMap(this::completed).filter(filter::isNew);
+        Optional<Segment> passed = filter.process(matched);
+        Optional<Segment> whole = passed.flatMap(this::completed);
+        partial += passed.isPresent() && whole.isEmpty() ? 1 : 0;
+        Optional<Segment> pair = whole.filter(filter::isNew);
         pair.ifPresent(this::note);
         return pair;
     }
@@ -73,18 +76,14 @@ final class WholeFrames {
         removeMixed(objects, first, second);
         Map<Integer, Seen<Track>> partners = new HashMap<>();
         kept(lacking(second, objects, 1)).forEach(seen -> partners.put(seen.index(), seen));
-        boolean whole = true;
         for (Seen<Track> seen : kept(lacking(first, objects, 0))) {
             Seen<Track> partner = partners.remove(seen.index());
-            SegmentObject object = partner == null ? null : object(seen, partner);
-            if (object != null && filter.matches(object)) {
-                objects.add(object);
-            } else {
-                whole = false;
+            if (partner == null || !filter.matches(object(seen, partner))) {
+                return Optional.empty();
             }
+            objects.add(object(seen, partner));
         }
-        if (!whole || !partners.isEmpty() || objects.isEmpty()) {
-            partial++;
+        if (!partners.isEmpty() || objects.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(new Segment(pair.frames(), objects));
@@ -124,12 +123,10 @@ final class WholeFrames {
     }
 
     private List<Seen<Track>> kept(List<Seen<Track>> frame) {
-        return frame.stream()
-                .filter(seen -> verdict(seen) == SegmentFilter.Verdict.KEPT)
-                .toList();
+        return frame.stream().filter(seen -> verdict(seen) == Verdict.KEPT).toList();
     }
 
-    private SegmentFilter.Verdict verdict(Seen<Track> seen) {
+    private Verdict verdict(Seen<Track> seen) {
         return filter.judge(object(seen, seen), List.of(seen.mask().frame()));
     }
 
@@ -182,7 +179,11 @@ final class WholeFrames {
                 outside += all.size();
                 continue;
             }
-            countFiltered(all);
+            for (Seen<Track> seen : all) {
+                Verdict verdict = inPairs(seen).get(place(seen)) ? Verdict.KEPT : verdict(seen);
+                score += verdict == Verdict.LOW_SCORE ? 1 : 0;
+                area += verdict == Verdict.SMALL ? 1 : 0;
+            }
             List<Seen<Track>> kept = paired.get(frame) ? List.of() : kept(all);
             if (!kept.isEmpty()) {
                 String digest = digest(kept);
@@ -196,16 +197,6 @@ final class WholeFrames {
             }
         }
         takeOne(alike, last, sink);
-    }
-
-    private void countFiltered(List<Seen<Track>> frame) {
-        for (Seen<Track> seen : frame) {
-            if (!inPairs(seen).get(place(seen))) {
-                SegmentFilter.Verdict verdict = verdict(seen);
-                score += verdict == SegmentFilter.Verdict.LOW_SCORE ? 1 : 0;
-                area += verdict == SegmentFilter.Verdict.SMALL ? 1 : 0;
-            }
-        }
     }
 
     private void takeOne(List<Integer> alike, String digest, Consumer<SelectedSegment> sink) {

@@ -17,14 +17,12 @@ import java.nio.FloatBuffer;
 public final class EngineArrays {
     private EngineArrays() {}
 
-    /** An array of FLOAT32. */
     public static NDArray create(NDManager manager, float[] values, Shape shape) {
         try (NDArray shared = manager.create(values, shape)) {
             return shared.duplicate();
         }
     }
 
-    /** An array of INT64. */
     public static NDArray create(NDManager manager, long[] values, Shape shape) {
         try (NDArray shared = manager.create(values, shape)) {
             return shared.duplicate();

@@ -24,7 +24,6 @@ public abstract class Layer {
 
     /** What a weight is before training. Numbers come from the generator that is handed in alone. */
     public interface Start {
-        /** Values for a weight of so many numbers. */
         float[] values(SplittableRandom random, int size);
 
         static Start constant(double value) {

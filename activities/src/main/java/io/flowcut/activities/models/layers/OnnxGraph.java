@@ -9,6 +9,7 @@ import ai.onnx.proto.OnnxMl.NodeProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
 import ai.onnx.proto.OnnxMl.TensorShapeProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -71,10 +72,8 @@ public final class OnnxGraph {
 
     private static ValueInfoProto info(String name, TensorProto.DataType type, Object... axes) {
         ValueInfoProto.Builder info = ValueInfoProto.newBuilder().setName(name);
-        TensorShapeProto.Builder shape = info.getTypeBuilder()
-                .getTensorTypeBuilder()
-                .setElemType(type.getNumber())
-                .getShapeBuilder();
+        var tensor = info.getTypeBuilder().getTensorTypeBuilder().setElemType(type.getNumber());
+        TensorShapeProto.Builder shape = tensor.getShapeBuilder();
         for (Object axis : axes) {
             if (axis instanceof Number length) {
                 shape.addDimBuilder().setDimValue(length.longValue());
@@ -138,8 +137,7 @@ public final class OnnxGraph {
         String output = other.getOutput(0).getName();
         Set<String> needed = new HashSet<>(Set.of(output));
         Deque<NodeProto> nodes = new ArrayDeque<>();
-        for (int i = other.getNodeCount() - 1; i >= 0; i--) {
-            NodeProto node = other.getNode(i);
+        for (NodeProto node : Lists.reverse(other.getNodeList())) {
             if (node.getOutputList().stream().anyMatch(needed::contains)) {
                 needed.addAll(node.getInputList());
                 nodes.addFirst(node);

@@ -210,31 +210,28 @@ public final class WeightsFile {
 
     /** Where an array lies in the file. */
     private record Place(String type, long[] shape, long from, int length) {
+
         /** Of floats: puts them at the start of a buffer that is large enough, with 32 bits each, and returns that part. */
         ByteBuffer read(FileChannel in, ByteBuffer buffer) throws IOException {
-            ByteBuffer part = buffer.slice(0, length / Objects.requireNonNull(FLOATS.get(type)) * Float.BYTES)
-                    .order(ByteOrder.LITTLE_ENDIAN);
             if (type.equals("F32")) {
-                return fill(in, from, part);
+                return fill(in, from, buffer.slice(0, length).order(ByteOrder.LITTLE_ENDIAN));
             }
-            part.asFloatBuffer().put(read(in));
-            return part;
+            ByteBuffer halves = bytes(in, from, length);
+            ByteBuffer part = buffer.slice(0, 2 * length).order(ByteOrder.LITTLE_ENDIAN);
+            // BF16 is the upper half of a float.
+            boolean upperHalf = type.equals("BF16");
+            while (halves.hasRemaining()) {
+                part.putFloat(upperHalf ? Float.intBitsToFloat(halves.getShort() << 16) : half(halves.getShort()));
+            }
+            return part.flip();
         }
 
         /** Of floats. */
         float[] read(FileChannel in) throws IOException {
-            ByteBuffer bytes = bytes(in, from, length);
-            if (type.equals("F32")) {
-                float[] values = new float[length / Float.BYTES];
-                bytes.asFloatBuffer().get(values);
-                return values;
-            }
-            // BF16 is the upper half of a float.
-            boolean upperHalf = type.equals("BF16");
-            float[] values = new float[length / Short.BYTES];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = upperHalf ? Float.intBitsToFloat(bytes.getShort() << 16) : half(bytes.getShort());
-            }
+            float[] values = new float[length / Objects.requireNonNull(FLOATS.get(type))];
+            read(in, ByteBuffer.allocate(Float.BYTES * values.length))
+                    .asFloatBuffer()
+                    .get(values);
             return values;
         }
     }
@@ -283,11 +280,8 @@ public final class WeightsFile {
     private static Place place(Path file, Map.Entry<String, JsonNode> entry, long begin, long end) {
         JsonNode node = entry.getValue();
         long[] shape = new long[node.path("shape").size()];
-        long size = 1;
-        for (int i = 0; i < shape.length; i++) {
-            shape[i] = node.path("shape").path(i).asLong(-1);
-            size *= shape[i];
-        }
+        Arrays.setAll(shape, i -> node.path("shape").path(i).asLong(-1));
+        long size = Arrays.stream(shape).reduce(1, (product, length) -> product * length);
         long from = node.path("data_offsets").path(0).asLong(-1);
         long to = node.path("data_offsets").path(1).asLong(-1);
         String type = node.path("dtype").asText();

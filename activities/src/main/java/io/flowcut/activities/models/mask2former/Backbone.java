@@ -54,7 +54,7 @@ final class Backbone extends Layer {
         }
     }
 
-    private static final int GROUP_CHANNELS = 8;
+    static final int GROUP_CHANNELS = 8;
 
     private final Convolution first;
     private final Optional<Convolution> motion;
@@ -112,18 +112,20 @@ final class Backbone extends Layer {
         return features;
     }
 
+    /** A convolution and its normalisation, which are parts of the layer that made them. */
+    record ConvNorm(Convolution convolution, Normalization norm) {
+
+        NDArray apply(Pass pass, NDArray input) {
+            return norm.apply(pass, convolution.apply(pass, input));
+        }
+    }
+
     /** Convolutions beside a shortcut (He et al. 2016), named as in torchvision; a bottleneck has its stride in the 3x3. */
     static final class Block extends Layer {
         private final List<ConvNorm> path = new ArrayList<>();
 
         /** The shortcut where size or channels change. */
         private final Optional<ConvNorm> downsample;
-
-        private record ConvNorm(Convolution convolution, Normalization norm) {
-            NDArray apply(Pass pass, NDArray input) {
-                return norm.apply(pass, convolution.apply(pass, input));
-            }
-        }
 
         Block(int in, int inner, int out, int stride, boolean bottleneck, IntFunction<Normalization> norm) {
             if (bottleneck) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.DataType;
+import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -46,12 +49,13 @@ record ClipMatcher(int points) {
     record Matches(List<List<Pair>> pairs, BitSet unknown) {}
 
     /**
-     * @param predictions without gradient
+     * @param classes (L, B, Q, 2) logits, without gradient
+     * @param masks (L, B, T, Q, h, w) logits, without gradient
      * @param truth (objects of all clips, T, H, W)
      */
-    Matches match(Predictions predictions, List<TrainingClip> clips, NDArray truth, SplittableRandom random) {
-        int layers = predictions.layers();
-        int queries = predictions.queries();
+    Matches match(NDArray classes, NDArray masks, List<TrainingClip> clips, NDArray truth, SplittableRandom random) {
+        int layers = (int) classes.size(0);
+        int queries = (int) classes.size(2);
         List<List<Pair>> pairs =
                 Stream.<List<Pair>>generate(ArrayList::new).limit(layers).toList();
         BitSet unknown = new BitSet();
@@ -63,14 +67,13 @@ record ClipMatcher(int points) {
             }
             NDArray x = PointSampler.random(truth.getManager(), random, 1, points);
             NDArray y = PointSampler.random(truth.getManager(), random, 1, points);
-            NDArray logits = PointSampler.sample(predictions.masks(), predictions.masksOf(clip), x, y)
+            NDArray logits = PointSampler.sample(masks, masksOf(clip, masks.getShape()), x, y)
                     .reshape(layers, queries, -1);
-            long frames = predictions.frames();
-            long[][] own = {
-                LongStream.range(first * frames, (first + objects) * frames).toArray()
-            };
-            NDArray targets = PointSampler.sample(truth, own, x, y).reshape(objects, -1);
-            NDArray probabilities = predictions.classes().softmax(3).get(":, " + clip + ", :, 0");
+            long[] own = LongStream.range(first * truth.size(1), (first + objects) * truth.size(1))
+                    .toArray();
+            NDArray targets =
+                    PointSampler.sample(truth, new long[][] {own}, x, y).reshape(objects, -1);
+            NDArray probabilities = classes.softmax(3).get(":, " + clip + ", :, 0");
             float[] found = uncovered(probabilities, logits, targets).toFloatArray();
             for (int i = 0; i < found.length && !clips.get(clip).complete(); i++) {
                 unknown.set((i / queries * clips.size() + clip) * queries + i % queries, found[i] > 0);
@@ -87,6 +90,20 @@ record ClipMatcher(int points) {
             first += objects;
         }
         return new Matches(pairs, unknown);
+    }
+
+    /** The number of the mask of a query in a frame, counted through masks (L, B, T, Q, h, w). */
+    static long mask(Shape masks, int layer, int clip, long frame, long query) {
+        return ((layer * masks.get(1) + clip) * masks.get(2) + frame) * masks.get(3) + query;
+    }
+
+    /** (L, Q * T): the numbers of all masks of a clip. */
+    private static long[][] masksOf(int clip, Shape masks) {
+        long frames = masks.get(2);
+        IntFunction<long[]> ofLayer = layer -> LongStream.range(0, masks.get(3) * frames)
+                .map(i -> mask(masks, layer, clip, i % frames, i / frames))
+                .toArray();
+        return IntStream.range(0, (int) masks.get(0)).mapToObj(ofLayer).toArray(long[][]::new);
     }
 
     /** (L, Q): above 0 for queries that are sure of a mask which no label covers; takes what {@link #cost} takes. */

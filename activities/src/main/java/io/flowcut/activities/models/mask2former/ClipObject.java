@@ -4,7 +4,6 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -25,8 +24,7 @@ public record ClipObject(float score, int height, int width, float[] logits) {
         int size = height * width;
         float[] small = Arrays.copyOfRange(logits, frame * size, (frame + 1) * size);
         float[] stretched = PlaneFilter.resize(small, width, height, 1, newWidth, newHeight);
-        Box all = new Box(0, 0, newWidth, newHeight);
-        Rle mask = Rle.encode(BinaryMask.where(newWidth, newHeight, all, i -> stretched[i] > 0));
+        Rle mask = Rle.encode(BinaryMask.where(newWidth, newHeight, i -> stretched[i] > 0));
         return mask.area() > 0 ? Optional.of(new FrameObject(mask, score)) : Optional.empty();
     }
 }

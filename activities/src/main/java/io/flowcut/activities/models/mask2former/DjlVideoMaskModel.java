@@ -25,9 +25,8 @@ public record DjlVideoMaskModel(
         implements VideoMaskModel {
 
     /**
-     * Loads what a training session exported.
+     * Loads the folder that a training session exported.
      *
-     * @param folder folder with model.json and model.safetensors
      * @throws FlowCutException of type MissingModel or BadInput when a file is missing or damaged
      */
     public static DjlVideoMaskModel load(Path folder, Placement placement) {
@@ -51,9 +50,6 @@ public record DjlVideoMaskModel(
 
     @Override
     public List<List<ClipObject>> predict(List<ClipFrames> clips) {
-        if (clips.isEmpty()) {
-            return List.of();
-        }
         return Pass.infer(manager, pass -> {
             NetworkOutput output = network.predict(pass, input.values(clips));
             int last = output.classLogits().size() - 1;

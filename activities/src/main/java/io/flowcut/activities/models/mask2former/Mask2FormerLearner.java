@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDManager;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.Learner;
@@ -25,7 +26,6 @@ public final class Mask2FormerLearner implements Learner {
     private final ClipInput input;
     private final ReadAhead<Batch> batches;
 
-    /** Some clips and what the network sees of them; see {@link ClipInput#values}. */
     private record Batch(List<TrainingClip> clips, ClipInput.Values input) {}
 
     /** @param backbone weights of torchvision that the backbone starts from, a safetensors file */
@@ -41,7 +41,7 @@ public final class Mask2FormerLearner implements Learner {
     @Override
     public Layer start(NDManager manager) {
         network.start(manager, config.loop().seed());
-        backbone.ifPresent(network::startBackbone);
+        backbone.ifPresent(file -> WeightsFile.load(file, network.pretrainedArrays()));
         return network;
     }
 

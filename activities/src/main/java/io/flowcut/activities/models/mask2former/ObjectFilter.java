@@ -123,24 +123,20 @@ record ObjectFilter(double minScore) {
     /** Whether two masks are the parts of one; they are marked then. */
     private static boolean findParts(List<BitSet> masks, int whole, boolean[] part) {
         BitSet mask = masks.get(whole);
-        List<Integer> inside = new ArrayList<>();
-        for (int i = 0; i < masks.size(); i++) {
-            BitSet other = masks.get(i);
-            int size = other.cardinality();
-            if (i != whole && size < WHOLE * mask.cardinality() && shared(other, mask) >= INSIDE * size) {
-                inside.add(i);
-            }
-        }
-        for (int a = 0; a < inside.size(); a++) {
-            for (int b = a + 1; b < inside.size(); b++) {
-                BitSet first = masks.get(inside.get(a));
-                BitSet second = masks.get(inside.get(b));
+        int[] inside = IntStream.range(0, masks.size())
+                .filter(i -> masks.get(i).cardinality() < WHOLE * mask.cardinality())
+                .filter(i -> shared(masks.get(i), mask) >= INSIDE * masks.get(i).cardinality())
+                .toArray();
+        for (int a = 0; a < inside.length; a++) {
+            for (int b = a + 1; b < inside.length; b++) {
+                BitSet first = masks.get(inside[a]);
+                BitSet second = masks.get(inside[b]);
                 BitSet both = (BitSet) first.clone();
                 both.or(second);
                 if (shared(first, second) < APART * Math.min(first.cardinality(), second.cardinality())
                         && shared(mask, both) >= COVERED * mask.cardinality()) {
-                    part[inside.get(a)] = true;
-                    part[inside.get(b)] = true;
+                    part[inside[a]] = true;
+                    part[inside[b]] = true;
                     return true;
                 }
             }

@@ -7,8 +7,8 @@ import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers;
 import io.flowcut.activities.models.layers.Layers.Convolution;
 import io.flowcut.activities.models.layers.Layers.GroupNormalization;
-import io.flowcut.activities.models.layers.Layers.Normalization;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.mask2former.Backbone.ConvNorm;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,14 +22,15 @@ import java.util.Optional;
  */
 final class PixelDecoder extends Layer {
     private static final int LEVELS = 4;
+    private static final int MOST_GROUPS = 32;
     /** Strides 8, 16 and 32: what the queries attend to. */
     private static final int ATTENDED = 3;
 
     /** Stride 2 when the masks are that fine. */
-    private final Optional<Projection> finest;
+    private final Optional<ConvNorm> finest;
 
-    private final List<Projection> laterals = new ArrayList<>();
-    private final List<Projection> outputs = new ArrayList<>();
+    private final List<ConvNorm> laterals = new ArrayList<>();
+    private final List<ConvNorm> outputs = new ArrayList<>();
     private final Optional<DeformableEncoder> encoder;
     private final Convolution masks;
     private final Convolution foreground;
@@ -45,18 +46,16 @@ final class PixelDecoder extends Layer {
 
     PixelDecoder(Backbone.Kind kind, NetworkConfig config) {
         int channels = config.channels();
-        finest = config.fineMasks()
-                ? Optional.of(part("lateral0", new Projection(kind.width(), channels, 1)))
-                : Optional.empty();
+        finest = config.fineMasks() ? Optional.of(projection("lateral0", kind.width(), channels, 1)) : Optional.empty();
         for (int level = 0; level < LEVELS; level++) {
-            laterals.add(part("lateral" + (level + 1), new Projection(kind.outer(level), channels, 1)));
+            laterals.add(projection("lateral" + (level + 1), kind.outer(level), channels, 1));
         }
         int layers = config.deformable() ? config.encoderLayers() : 0;
         encoder = layers > 0
                 ? Optional.of(part("encoder", new DeformableEncoder(channels, config.heads(), ATTENDED, layers)))
                 : Optional.empty();
         for (int level = 0; level < LEVELS - 1; level++) {
-            outputs.add(part("output" + (level + 1), new Projection(channels, channels, 3)));
+            outputs.add(projection("output" + (level + 1), channels, channels, 3));
         }
         masks = part("masks", new Convolution(channels, channels, 1, 1, true));
         foreground = part("foreground", new Convolution(channels, 1, 1, 1, true));
@@ -83,22 +82,11 @@ final class PixelDecoder extends Layer {
         return new Pyramid(Lists.reverse(attended), masks.apply(pass, fine), foreground.apply(pass, fine));
     }
 
-    /** A convolution with a group normalisation. */
-    private static final class Projection extends Layer {
-        private static final int MOST_GROUPS = 32;
-        private static final int GROUP_CHANNELS = 8;
-
-        private final Convolution convolution;
-        private final Normalization norm;
-
-        Projection(int in, int out, int kernel) {
-            this.convolution = part("conv", new Convolution(in, out, kernel, 1, false));
-            int groups = Math.max(1, Math.min(MOST_GROUPS, out / GROUP_CHANNELS));
-            this.norm = part("norm", new GroupNormalization(out, out % groups == 0 ? groups : 1));
-        }
-
-        NDArray apply(Pass pass, NDArray input) {
-            return norm.apply(pass, convolution.apply(pass, input));
-        }
+    /** Adds a convolution with a group normalisation. */
+    private ConvNorm projection(String name, int in, int out, int kernel) {
+        int groups = Math.max(1, Math.min(MOST_GROUPS, out / Backbone.GROUP_CHANNELS));
+        return new ConvNorm(
+                part(name + ".conv", new Convolution(in, out, kernel, 1, false)),
+                part(name + ".norm", new GroupNormalization(out, out % groups == 0 ? groups : 1)));
     }
 }

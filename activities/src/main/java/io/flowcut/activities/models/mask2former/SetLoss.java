@@ -40,10 +40,10 @@ record SetLoss(int points) {
         NDArray classes = NDArrays.stack(output.classLogits());
         NDArray masks = NDArrays.stack(output.maskLogits());
         NDArray truth = truth(masks.getManager(), clips);
-        Predictions fixed = new Predictions(classes.stopGradient(), masks.stopGradient());
-        ClipMatcher.Matches matches = new ClipMatcher(points).match(fixed, clips, truth, random);
+        ClipMatcher matcher = new ClipMatcher(points);
+        ClipMatcher.Matches matches = matcher.match(classes.stopGradient(), masks.stopGradient(), clips, truth, random);
         NDList terms = new NDList(EngineArrays.scale(classification(classes, matches), CLASS_WEIGHT));
-        terms.addAll(maskTerms(masks, fixed, truth, matches.pairs(), random));
+        terms.addAll(maskTerms(masks, truth, matches.pairs(), random));
         NDArray layers = NDArrays.stack(terms);
         return new MaskLoss.Terms(layers.sum(), layers.stopGradient());
     }
@@ -95,13 +95,12 @@ record SetLoss(int points) {
     }
 
     /** Cross entropy and dice, each (L), over R masks a layer: one for every pair and frame. */
-    private NDList maskTerms(
-            NDArray masks, Predictions fixed, NDArray truth, List<List<Pair>> pairs, SplittableRandom random) {
-        int frames = fixed.frames();
+    private NDList maskTerms(NDArray masks, NDArray truth, List<List<Pair>> pairs, SplittableRandom random) {
+        int frames = (int) masks.size(2);
         int rows = pairs.get(0).size() * frames;
         if (rows == 0) {
             // Nothing to compare, but every weight gets a gradient.
-            NDArray none = EngineArrays.scale(masks.sum(), 0).broadcast(new Shape(fixed.layers()));
+            NDArray none = EngineArrays.scale(masks.sum(), 0).broadcast(new Shape(pairs.size()));
             return new NDList(none, none);
         }
         long[][] predicted = new long[pairs.size()][rows];
@@ -109,7 +108,8 @@ record SetLoss(int points) {
         for (int layer = 0; layer < pairs.size(); layer++) {
             for (int row = 0; row < rows; row++) {
                 Pair pair = pairs.get(layer).get(row / frames);
-                predicted[layer][row] = fixed.mask(layer, pair.clip(), row % frames, pair.query());
+                predicted[layer][row] =
+                        ClipMatcher.mask(masks.getShape(), layer, pair.clip(), row % frames, pair.query());
                 labelled[layer][row] = (long) pair.instance() * frames + row % frames;
             }
         }
@@ -117,7 +117,7 @@ record SetLoss(int points) {
         NDArray candidateX = PointSampler.random(manager, random, rows, (int) (OVERSAMPLE * points));
         NDArray candidateY = PointSampler.random(manager, random, rows, (int) (OVERSAMPLE * points));
         int uncertain = (int) (UNCERTAIN * points);
-        NDArray certainty = PointSampler.sample(fixed.masks(), predicted, candidateX, candidateY)
+        NDArray certainty = PointSampler.sample(masks.stopGradient(), predicted, candidateX, candidateY)
                 .abs();
         NDArray chosen = certainty.topK(uncertain, 2, false, false).get(1).toType(DataType.INT64, false);
         NDArray x = coordinates(candidateX, chosen, PointSampler.random(manager, random, rows, points - uncertain));

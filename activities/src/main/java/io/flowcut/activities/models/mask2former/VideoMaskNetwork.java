@@ -4,9 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDList;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
-import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.workflows.config.NetworkConfig;
-import java.nio.file.Path;
 import java.util.Map;
 
 /** The video mask model: backbone, pixel decoder and mask decoder. */
@@ -32,17 +30,11 @@ final class VideoMaskNetwork extends Layer {
      */
     record NetworkOutput(NDList classLogits, NDList maskLogits) {}
 
-    /**
-     * Starts the backbone from weights of torchvision, or of another model's backbone; the classifier in them is left out,
-     * and what looks at motion starts at random, as does what takes in the look.
-     *
-     * @param file a safetensors file
-     * @throws FlowCutException of type BadInput when weights are missing or of another shape
-     */
-    void startBackbone(Path file) {
+    /** The weights of the backbone that torchvision has. What looks at motion or at descriptors starts at random. */
+    Map<String, NDArray> pretrainedArrays() {
         Map<String, NDArray> arrays = backbone.arrays();
         arrays.keySet().removeIf(name -> name.startsWith("motion.") || name.startsWith("look."));
-        WeightsFile.load(file, arrays);
+        return arrays;
     }
 
     NetworkOutput predict(Pass pass, ClipInput.Values input) {

@@ -77,7 +77,7 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
     /** The pixels that a positive logit of an instance can reach, so that work on a small object does not grow with the frame. */
     private Optional<Box> reach(int instance, int width, int height) {
         int first = instance * rows * columns;
-        BinaryMask positive = BinaryMask.where(columns, rows, new Box(0, 0, columns, rows), i -> logits[first + i] > 0);
+        BinaryMask positive = BinaryMask.where(columns, rows, i -> logits[first + i] > 0);
         return positive.box().map(cells -> {
             int right = (cells.right() + 1) * width / columns + 1;
             int bottom = (cells.bottom() + 1) * height / rows + 1;

@@ -55,8 +55,8 @@ public final class Solo implements Trainable {
     @Override
     public Summary summary(Path folder, String digest) {
         ModelDescription description = ModelDescription.read(folder);
-        return new Summary(
-                digest, true, description.classes(), description.network().predictsBoxes());
+        boolean finalMasks = description.network().predictsBoxes();
+        return new Summary(digest, true, description.classes(), finalMasks, /* ofScene= */ false);
     }
 
     @Override

@@ -7,6 +7,8 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import com.google.common.base.Suppliers;
+import com.google.common.primitives.Bytes;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.layers.Layer;
@@ -102,16 +104,13 @@ public final class SoloLearner implements Learner {
     public MaskLoss.Terms loss(Pass pass, long position, SplittableRandom random) {
         List<EncodedSample> batch = samples.batch(position, loop.batch());
         NDManager manager = pass.manager();
-        NDArray images = stacked(
-                        batch,
-                        sample -> manager.create(
-                                ByteBuffer.wrap(sample.rgb()), new Shape(sample.rgb().length), DataType.UINT8))
-                .reshape(batch.size(), network.height(), network.width(), 3)
-                .toType(DataType.FLOAT32, false)
-                .divi(255)
-                .transpose(0, 3, 1, 2);
-        NDArray tokens =
-                stacked(batch, sample -> manager.create(sample.tokens())).reshape(batch.size(), -1, backbone.width());
+        byte[] rgb = Bytes.concat(batch.stream().map(EncodedSample::rgb).toArray(byte[][]::new));
+        Shape shape = new Shape(batch.size(), network.height(), network.width(), 3);
+        // Converting and stacking put the numbers into the engine's own memory; see EngineArrays.
+        NDArray pixels = manager.create(ByteBuffer.wrap(rgb), shape, DataType.UINT8);
+        NDArray images = pixels.toType(DataType.FLOAT32, false).divi(255).transpose(0, 3, 1, 2);
+        NDList each = new NDList(ComputedList.of(batch, sample -> manager.create(sample.tokens())));
+        NDArray tokens = NDArrays.stack(each).reshape(batch.size(), -1, backbone.width());
         boolean trusted = pretrained() || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
         return SoloLoss.of(head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
     }
@@ -123,11 +122,6 @@ public final class SoloLearner implements Learner {
             factors[i] = random.nextDouble() < DROPOUT ? 0 : (float) (1 / (1 - DROPOUT));
         }
         return pass.constant(factors, loop.batch(), 1, backbone.width());
-    }
-
-    /** The result lies in the engine's own memory; see {@link EngineArrays}. */
-    private static NDArray stacked(List<EncodedSample> batch, Function<EncodedSample, NDArray> part) {
-        return NDArrays.stack(new NDList(batch.stream().map(part).toList()));
     }
 
     @Override

@@ -155,8 +155,7 @@ final class SoloLoss {
                 .toArray();
         // The box leaves out the pixels that the object hardly reaches into.
         int least = fullest / 4;
-        Box all = new Box(0, 0, width, pixels / width);
-        BinaryMask body = BinaryMask.where(width, all.height(), all, pixel -> coverage[pixel] > least);
+        BinaryMask body = BinaryMask.where(width, pixels / width, pixel -> coverage[pixel] > least);
         return new Extent(target, covered, on, body.box().orElseThrow());
     }
 

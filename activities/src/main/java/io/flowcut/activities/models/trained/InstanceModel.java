@@ -20,11 +20,8 @@ public interface InstanceModel extends AutoCloseable {
      * @param finalMasks whether its masks are tracked from key frames, without a CRF
      * @param ofScene whether it knows one scene, and is fast enough for every frame
      */
-    record Summary(String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks, boolean ofScene) {
-        public Summary(String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks) {
-            this(digest, seesSingleFrames, classes, finalMasks, false);
-        }
-    }
+    record Summary(
+            String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks, boolean ofScene) {}
 
     /**
      * Takes the frames of one video through the model.

@@ -59,7 +59,10 @@ public final class TrainedModels {
     public Found find(String name) {
         List<FileSystem.Entry> state = files(name, place(name));
         Summary summary = summaries.get(state, any -> read(name, state, folder -> summary(name, folder), none -> {}));
-        return new Found(summary, () -> runtime.trained(summary.digest(), () -> load(name, state, summary)));
+        Function<Path, InstanceModel> open =
+                folder -> architecture(folder).open(name, folder, summary, runtime, objectness);
+        Supplier<InstanceModel> load = () -> read(name, state, open, InstanceModel::close);
+        return new Found(summary, () -> runtime.trained(summary.digest(), load));
     }
 
     /** A model as it was found. A step takes its key and its network from the same one, so that they cannot differ. */
@@ -75,12 +78,6 @@ public final class TrainedModels {
         }
     }
 
-    private InstanceModel load(String name, List<FileSystem.Entry> state, Summary summary) {
-        Function<Path, InstanceModel> open =
-                folder -> architecture(folder).open(name, folder, summary, runtime, objectness);
-        return read(name, state, open, InstanceModel::close);
-    }
-
     /**
      * Reads files that must be in the given state.
      *
@@ -92,9 +89,8 @@ public final class TrainedModels {
             Optional<Path> local = place(name).path();
             if (local.isEmpty()) {
                 for (FileSystem.Entry file : state) {
-                    files.copy(
-                            file.location(),
-                            Location.of(work.path()).resolve(file.location().name()));
+                    Location from = file.location();
+                    files.copy(from, Location.of(work.path().resolve(from.name())));
                 }
             }
             result = reader.apply(local.orElse(work.path()));

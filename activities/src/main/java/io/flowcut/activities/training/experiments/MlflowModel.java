@@ -10,16 +10,15 @@ import io.flowcut.activities.models.solo.SoloGraph;
 import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.training.RoundResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * What MLflow's clients need beside a trained model: the file MLmodel (JSON, which is YAML as well) with flavours and signature, an example
@@ -40,27 +39,21 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
 
     private static final int ANY = -1;
 
-    /**
-     * The files by their names.
-     *
-     * @param clip its first frame becomes the example
-     */
-    Map<String, byte[]> files(TrainingClip clip) {
-        Map<String, byte[]> files = new LinkedHashMap<>();
-        files.put(EXAMPLE, example(clip));
+    /** @param clip its first frame becomes the example */
+    void write(OutputFolder output, TrainingClip clip) {
+        output.write("model/" + EXAMPLE, example(clip));
         if (network.exportsGraph()) {
-            files.put(REQUIREMENTS, lines(String.join("\n", PACKAGES)));
+            write(output, REQUIREMENTS, String.join("\n", PACKAGES));
             String virtualenv = "python: '%s'\nbuild_dependencies: [pip]\ndependencies: [-r %s]";
-            files.put(VIRTUALENV, lines(virtualenv.formatted(PYTHON, REQUIREMENTS)));
+            write(output, VIRTUALENV, virtualenv.formatted(PYTHON, REQUIREMENTS));
             String conda = "name: flowcut\nchannels: [conda-forge]\ndependencies: [python=%s, pip, {pip: [%s]}]";
-            files.put(CONDA, lines(conda.formatted(PYTHON, String.join(", ", PACKAGES))));
+            write(output, CONDA, conda.formatted(PYTHON, String.join(", ", PACKAGES)));
         }
-        files.put(FILE, lines(mlModel().toPrettyString()));
-        return files;
+        write(output, FILE, mlModel().toPrettyString());
     }
 
-    private static byte[] lines(String text) {
-        return (text + "\n").getBytes(StandardCharsets.UTF_8);
+    private static void write(OutputFolder output, String name, String text) {
+        output.write("model/" + name, (text + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private ObjectNode mlModel() {

@@ -1,7 +1,5 @@
 package io.flowcut.activities.training.experiments;
 
-import io.flowcut.activities.base.storage.TrackedFiles;
-import io.flowcut.mlflow.Tracking;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,10 +10,6 @@ import java.util.Optional;
  */
 public record TrackingServer(Map<String, String> environment, String version, String gitCommit) {
     record WorkflowRun(String namespace, String id, String runId) {}
-
-    Tracking tracking() {
-        return new Tracking(environment, new TrackedFiles(environment));
-    }
 
     /** Page of a workflow, where Temporal's web interface is named by TEMPORAL_UI_URL. */
     Optional<String> workflowPage(WorkflowRun run) {

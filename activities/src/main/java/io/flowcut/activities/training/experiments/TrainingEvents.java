@@ -94,7 +94,7 @@ record TrainingEvents(
     }
 
     /** Everything but the files and the end of a training that has a model. */
-    void append(OutputOutbox outbox) {
+    void append(OutputOutbox outbox, FileSystem files) {
         outbox.append(run.key(), started());
         outbox.append(run.key(), dataset(state().first()));
         for (RoundResult round : state().finished()) {
@@ -118,15 +118,11 @@ record TrainingEvents(
                 outbox.append(key, end);
             }
         }
-    }
-
-    /** Links the run to that of its dataset. */
-    void appendLink(OutputOutbox outbox, FileSystem files) {
         TrainingData data = state().first();
         Map<String, String> tags =
                 Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
         OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
-                .ifPresent(linked -> outbox.append(run.key(), new RunsLinked("dataset", List.of(linked))));
+                .ifPresent(assembly -> outbox.append(run.key(), new RunsLinked("dataset", List.of(assembly))));
     }
 
     /** Returns the key of the round's run. */
@@ -150,9 +146,8 @@ record TrainingEvents(
     private MetricsLogged curve(Optional<ArtifactRef> checkpoint, Optional<Validation> last) {
         List<MetricPoint> metrics = new ArrayList<>();
         for (Curve.Point point : Curve.of(store, checkpoint, last)) {
-            for (Map.Entry<String, Double> value : point.values().entrySet()) {
-                metrics.add(new MetricPoint(value.getKey(), value.getValue(), point.timeMillis(), point.step()));
-            }
+            long time = point.timeMillis();
+            point.values().forEach((name, value) -> metrics.add(new MetricPoint(name, value, time, point.step())));
         }
         return new MetricsLogged(metrics);
     }

@@ -3,6 +3,7 @@ package io.flowcut.activities.training.experiments;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.output.OutputFolder;
@@ -54,7 +55,7 @@ public record TrainingTracker(
 
     /** @param alive to be called now and then; throws when the work shall stop */
     Tracked bringUpToDate(TrackingRequest request, WorkflowRun workflow, Runnable alive) {
-        Tracking tracking = target.tracking();
+        Tracking tracking = new Tracking(target.environment(), new TrackedFiles(target.environment()));
         boolean finished = request.stage() == Stage.FINISHED;
         if (!tracking.hasServer() && !finished) {
             return new Tracked(Optional.empty(), Optional.empty());
@@ -67,8 +68,7 @@ public record TrainingTracker(
         Location output = Location.of(training.output());
         try (WorkFolder work = new WorkFolder();
                 OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
-            events.append(outbox);
-            events.appendLink(outbox, files);
+            events.append(outbox, files);
             if (finished) {
                 appendModel(outbox, events, training, alive);
             } else {
@@ -101,7 +101,8 @@ public record TrainingTracker(
 
     /** Adds the files of the output folder, the model among them, and the end of the run. */
     private void appendModel(OutputOutbox outbox, TrainingEvents events, TrainingRequest training, Runnable alive) {
-        List<RoundResult> rounds = training.resumeFrom().orElseThrow().finished();
+        TrainingState state = training.resumeFrom().orElseThrow();
+        List<RoundResult> rounds = state.finished();
         RoundResult best = rounds.stream()
                 .filter(RoundResult::counts)
                 .reduce((first, second) -> second)
@@ -110,7 +111,11 @@ public record TrainingTracker(
         String key = events.run().key();
         alive.run();
         if (training.registerAs().isPresent()) {
-            describeModel(training, best, new OutputFolder(files, training.output()));
+            try (ClipSource clips = backend.clips(state.first().uri(), training.config())) {
+                MlflowModel model =
+                        new MlflowModel(clips.inference(training.config().network()), best, clips.classes());
+                model.write(new OutputFolder(files, training.output()), clips.clip(0));
+            }
         }
         appendFiles(outbox, key, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
         training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, best)));
@@ -118,16 +123,6 @@ public record TrainingTracker(
         appendFiles(outbox, key, folder, List.of("checkpoints"));
         long end = rounds.get(rounds.size() - 1).endedMillis();
         outbox.append(key, new RunEnded(Status.FINISHED, end));
-    }
-
-    /** What MLflow's clients know a model by: MLmodel with its signature, and an example of its input. */
-    private void describeModel(TrainingRequest training, RoundResult best, OutputFolder output) {
-        String dataset = training.resumeFrom().orElseThrow().first().uri();
-        try (ClipSource clips = backend.clips(dataset, training.config())) {
-            new MlflowModel(clips.inference(training.config().network()), best, clips.classes())
-                    .files(clips.clip(0))
-                    .forEach((name, content) -> output.write("model/" + name, content));
-        }
     }
 
     private void appendFiles(OutputOutbox outbox, String key, Location folder, List<String> parts) {

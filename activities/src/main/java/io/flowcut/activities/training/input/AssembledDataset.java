@@ -125,11 +125,7 @@ public final class AssembledDataset implements AutoCloseable {
         return videos;
     }
 
-    /**
-     * The segments that are trained on.
-     *
-     * @throws FlowCutException of type BadInput when there are none
-     */
+    /** @throws FlowCutException of type BadInput when there are no segments to train on */
     public DatasetSide train() {
         DatasetSide train = new DatasetSide(VisFile.open(file("train.json")), videos);
         if (train.isEmpty()) {
@@ -138,21 +134,14 @@ public final class AssembledDataset implements AutoCloseable {
         return train;
     }
 
-    /** Whether there is anything to validate on. */
-    public boolean hasVal() {
-        return videos.values().stream().anyMatch(video -> video.split().equals("val"));
-    }
-
-    /**
-     * The segments that are kept for validation; only where {@link #hasVal()}.
-     *
-     * @throws FlowCutException of type BadInput when the file is malformed
-     */
+    /** @throws FlowCutException of type BadInput when no segments are kept for validation, or their file is malformed */
     public DatasetSide val() {
+        if (videos.values().stream().noneMatch(video -> video.split().equals("val"))) {
+            throw badInput(uri, "no video is kept for validation; assemble it with assembly.valShare above 0");
+        }
         return new DatasetSide(VisFile.open(file("val.json")), videos);
     }
 
-    /** The dataset's URI. */
     @Override
     public String toString() {
         return uri;

@@ -1,6 +1,7 @@
 package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
@@ -140,36 +141,32 @@ final class ClipCanvas {
     }
 
     /**
-     * Pixels that are pasted into the first frame.
+     * Pastes pixels into the first frame.
      *
-     * @param place may reach beyond the frame
-     * @param opacity from 0 to 1 for each pixel
-     */
-    record Cutout(Box place, byte[] rgb, float[] opacity, boolean mirrored) {}
-
-    /**
+     * @param place where they go, which may reach beyond the frame
+     * @param shape is stretched to that place
      * @param label null for a piece of background
      * @param behind whether the objects that are there stay in front
      */
-    void paste(Cutout cutout, @Nullable ObjectLabel label, boolean behind) {
+    void paste(
+            byte[] pixels, Box place, BinaryMask shape, boolean mirrored, @Nullable ObjectLabel label, boolean behind) {
         if (objects.size() == MOST_OBJECTS) {
             return;
         }
         if (label != null) {
             objects.add(label);
         }
-        Box place = cutout.place();
+        float[] covered = PlaneFilter.resize(shape, place.width(), place.height());
         Box seen = place.within(new Box(0, 0, width, height));
         for (int y = seen.top(); y < seen.bottom(); y++) {
             for (int x = seen.left(); x < seen.right(); x++) {
                 int to = y * width + x;
-                int from = (y - place.top()) * place.width()
-                        + (cutout.mirrored() ? place.right() - 1 - x : x - place.left());
-                float opacity = behind && labels[to] != 0 ? 0 : cutout.opacity()[from];
+                int from = (y - place.top()) * place.width() + (mirrored ? place.right() - 1 - x : x - place.left());
+                float opacity = behind && labels[to] != 0 ? 0 : covered[from];
                 for (int channel = 0; channel < 3; channel++) {
                     int below = rgb[3 * to + channel] & 0xff;
                     rgb[3 * to + channel] =
-                            (byte) Math.round(below + opacity * ((cutout.rgb()[3 * from + channel] & 0xff) - below));
+                            (byte) Math.round(below + opacity * ((pixels[3 * from + channel] & 0xff) - below));
                 }
                 if (opacity > 0.5) {
                     labels[to] = (byte) (label == null ? 0 : objects.size());

@@ -1,14 +1,12 @@
 package io.flowcut.activities.training.input;
 
 import io.flowcut.activities.base.random.SeededRandom;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.trained.ClipSource.ObjectLabel;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.training.input.ClipCanvas.Cutout;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,12 +49,7 @@ final class CrowdPaste {
     record Donor(RgbImage image, List<Segment.SegmentObject> objects, double stretch) {}
 
     /** @param mask in the donor's image */
-    private record Piece(Donor donor, BoxedMask mask, ObjectLabel label) {
-
-        Cutout cutout(Box place, byte[] rgb, boolean mirrored) {
-            return new Cutout(place, rgb, PlaneFilter.resize(mask.inside(), place.width(), place.height()), mirrored);
-        }
-    }
+    private record Piece(Donor donor, BoxedMask mask, ObjectLabel label) {}
 
     CrowdPaste(List<Donor> donors, SeededRandom random) {
         this.donors = donors;
@@ -103,7 +96,8 @@ final class CrowdPaste {
             RgbImage cut = piece.donor().image().cut(piece.mask().box());
             byte[] rgb = Resampler.resize(cut, size.width(), size.height()).pixels();
             ClipCanvas.recolour(rgb, random, COLOUR_CHANGE);
-            canvas.paste(piece.cutout(place, rgb, random.uniform() < 0.5), piece.label(), random.uniform() < 0.5);
+            boolean mirrored = random.uniform() < 0.5;
+            canvas.paste(rgb, place, piece.mask().inside(), mirrored, piece.label(), random.uniform() < 0.5);
         }
     }
 
@@ -121,7 +115,7 @@ final class CrowdPaste {
         if (ofDonor.noneMatch(piece -> piece.mask().box().meets(source))) {
             Box place =
                     size.moved(random.integer(width) - size.width() / 2, random.integer(height) - size.height() / 2);
-            canvas.paste(shape.cutout(place, image.cut(source).pixels(), false), null, true);
+            canvas.paste(image.cut(source).pixels(), place, shape.mask().inside(), false, null, /* behind= */ true);
         }
     }
 

@@ -8,11 +8,11 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NetworkConfig;
@@ -39,6 +39,13 @@ public final class DatasetClips implements ClipSource {
     /** They come from so many frames across the dataset, since the first use of each costs a seek in a video. */
     private static final int DONOR_POOL = 512;
 
+    /** The side, in pixels of the input, that three quarters of the objects should reach: two patches. */
+    private static final double LEAST_SIDE = 32;
+
+    /** The time of inference grows faster than the number of pixels; this takes four times as long. */
+    private static final double LARGEST_ZOOM = 1.75;
+
+    private static final int SIZE_SAMPLES = 256;
     private static final int SMALL_DATASET = 2000;
 
     private static final long ORDER = 1;
@@ -57,7 +64,6 @@ public final class DatasetClips implements ClipSource {
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
     private long orderedEpoch = -1;
-    private boolean decoded;
     private int[] order = new int[0];
 
     /** @param cacheBytes limit to the frames that are kept in memory */
@@ -72,7 +78,7 @@ public final class DatasetClips implements ClipSource {
         NetworkConfig network = config.network();
         examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
-        inference = network.predictsBoxes() ? InputSize.of(network, examples) : network;
+        inference = network.predictsBoxes() ? sizedForObjects(network, examples) : network;
         augmentation = config.augmentation().zoomed((double) inference.width() / network.width());
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
@@ -115,6 +121,21 @@ public final class DatasetClips implements ClipSource {
         }
     }
 
+    /** The network at its own size, or at a larger one if the objects are small. */
+    private static NetworkConfig sizedForObjects(NetworkConfig network, List<Example> examples) {
+        double[] shares = Example.spread(examples, SIZE_SAMPLES).stream()
+                .flatMap(example -> example.objects().stream())
+                .map(object -> object.masks().get(0))
+                .mapToDouble(mask -> (double) mask.area() / mask.width() / mask.height())
+                .sorted()
+                .toArray();
+        double side = Math.sqrt(shares[shares.length / 4] * network.width() * network.height());
+        double zoom = Math.max(1, Math.min(LARGEST_ZOOM, LEAST_SIDE / side));
+        int rows = (int) Math.round(zoom * network.height() / SoloHead.PATCH);
+        int columns = (int) Math.round(zoom * network.width() / SoloHead.PATCH);
+        return network.sized(rows * SoloHead.PATCH, columns * SoloHead.PATCH);
+    }
+
     @Override
     public int size() {
         return examples.size();
@@ -142,22 +163,20 @@ public final class DatasetClips implements ClipSource {
 
     @Override
     public List<WholeFrame> labelledFrames(int most) {
-        return choice().labelled(most);
+        return new WholeFrameChoice(dataset, examples, frames).labelled(most);
     }
 
     @Override
     public List<WholeFrame> unlabelledFrames(int most) {
-        return choice().unlabelled(most);
-    }
-
-    private WholeFrameChoice choice() {
-        List<DatasetVideo> videos = new ArrayList<>(dataset.videos().values());
-        videos.removeIf(video -> video.split().equals("val"));
-        return new WholeFrameChoice(videos, examples, frames);
+        return new WholeFrameChoice(dataset, examples, frames).unlabelled(most);
     }
 
     private TrainingClip make(long position) {
-        decodeSmallDataset();
+        if (orderedEpoch < 0 && inference.predictsBoxes() && size() <= SMALL_DATASET) {
+            // Before the first clip: most frames will be read, and decoding in order is much faster than seeking.
+            examples.forEach(
+                    example -> frames.read(example.video(), example.frames().get(0)));
+        }
         SeededRandom random = random(AUGMENTATION, position);
         Example host = randomPart(examples.get(index(position)), random);
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
@@ -175,16 +194,6 @@ public final class DatasetClips implements ClipSource {
             canvas.recolour(random, augmentation.colour());
         }
         return canvas.clip(host.complete());
-    }
-
-    /** A training reads most frames of a small dataset, and decoding them in order is much faster than seeking each. */
-    private void decodeSmallDataset() {
-        if (!decoded && inference.predictsBoxes() && size() <= SMALL_DATASET) {
-            for (Example example : examples) {
-                frames.read(example.video(), example.frames().get(0));
-            }
-        }
-        decoded = true;
     }
 
     private int index(long position) {

@@ -46,9 +46,9 @@ public final class DatasetFrames implements AutoCloseable {
             .<String, FrameSource>evictionListener(
                     (name, source, cause) -> Objects.requireNonNull(source).close())
             .build();
-    private final Cache<Key, RgbImage> frames;
+    final Cache<Key, RgbImage> frames;
 
-    private record Key(String video, int frame) {}
+    record Key(String video, int frame) {}
 
     /**
      * @param objectness gives patch descriptors; empty for a model that needs none
@@ -158,13 +158,6 @@ public final class DatasetFrames implements AutoCloseable {
             // Only after its use: the cache may evict and close a new entry at once.
             open.put(video.name(), source);
         }
-    }
-
-    /** Bytes of the frames that are kept now. */
-    long held() {
-        return frames.asMap().values().stream()
-                .mapToLong(image -> image.pixels().length)
-                .sum();
     }
 
     @Override

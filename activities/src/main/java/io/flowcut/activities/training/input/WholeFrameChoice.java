@@ -13,16 +13,15 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.WorkingFrames;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Chooses the few whole frames of a dataset that the model of a scene learns from. */
-record WholeFrameChoice(Collection<DatasetVideo> videos, List<Example> examples, DatasetFrames frames) {
+record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, DatasetFrames frames) {
     /** So many examples are looked at, of a dataset that has more. */
     private static final int CANDIDATES = 2048;
 
@@ -35,12 +34,10 @@ record WholeFrameChoice(Collection<DatasetVideo> videos, List<Example> examples,
      */
     List<WholeFrame> labelled(int most) {
         List<Example> open = new ArrayList<>(Example.spread(examples, CANDIDATES));
-        Set<List<Object>> taken = open.stream().map(WholeFrameChoice::place).collect(Collectors.toSet());
-        List<Example> negatives = videos.stream()
-                .flatMap(video -> video.negatives().stream().map(mask -> empty(video, mask.frame())))
-                .filter(example -> !taken.contains(place(example)))
-                .distinct()
-                .collect(Collectors.toCollection(ArrayList::new));
+        Set<Example> withNegatives = new LinkedHashSet<>();
+        videos().forEach(video -> video.negatives().forEach(mask -> withNegatives.add(empty(video, mask.frame()))));
+        open.forEach(one -> withNegatives.remove(empty(one.video(), one.frames().get(0))));
+        List<Example> negatives = new ArrayList<>(withNegatives);
         List<Example> chosen = new ArrayList<>();
         Multiset<String> classes = HashMultiset.create();
         while (chosen.size() < most && !(open.isEmpty() && negatives.isEmpty())) {
@@ -71,8 +68,7 @@ record WholeFrameChoice(Collection<DatasetVideo> videos, List<Example> examples,
 
     /** Frames that are spread evenly over the videos, as if nobody had labelled them. */
     List<WholeFrame> unlabelled(int most) {
-        List<DatasetVideo> moving =
-                videos.stream().filter(video -> video.frames() > 1).toList();
+        List<DatasetVideo> moving = videos().filter(video -> video.frames() > 1).toList();
         Set<Example> spread = new LinkedHashSet<>();
         for (int i = 0; i < most && !moving.isEmpty(); i++) {
             double at = (i + 0.5) * moving.size() / most;
@@ -82,12 +78,12 @@ record WholeFrameChoice(Collection<DatasetVideo> videos, List<Example> examples,
         return spread.stream().map(this::whole).toList();
     }
 
-    private static Example empty(DatasetVideo video, int frame) {
-        return new Example(video, List.of(frame), List.of(), false);
+    private Stream<DatasetVideo> videos() {
+        return dataset.videos().values().stream().filter(video -> !video.split().equals("val"));
     }
 
-    private static List<Object> place(Example example) {
-        return List.of(example.video().name(), example.frames().get(0));
+    private static Example empty(DatasetVideo video, int frame) {
+        return new Example(video, List.of(frame), List.of(), false);
     }
 
     private WholeFrame whole(Example example) {

@@ -32,10 +32,10 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Selects the labels of the next round. The training videos are labelled as by {@code flowcut predict}, in the ranges that the user had labelled.
@@ -51,13 +51,6 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
      * @param unsure those that did not
      */
     record Selection(DatasetVideo video, ArtifactRef segments, int segmentCount, int confident, int unsure) {}
-
-    /** The classes that selected tracks may have: those of true labels, and those that the model gives. */
-    List<String> classes(AssembledDataset dataset) {
-        return Stream.concat(dataset.train().classes().stream(), predictor.classes().stream())
-                .distinct()
-                .toList();
-    }
 
     /** Selects from every training video, in the order of the dataset. */
     List<Selection> select(AssembledDataset dataset, StepProgress progress) {
@@ -121,7 +114,8 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             VideoLabels labels = new VideoLabels(video, present, confident, wanted, writer::write, alive);
             VideoTracks tracks =
                     new VideoTracks(video.name(), video.frames(), video.width(), video.height(), confident);
-            SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, labels::offer);
+            Consumer<Segment> offer = pair -> labels.offer(pair.frames(), pair.objects());
+            SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, offer);
             labels.finish(IntStream.range(0, view.frames()).map(view::place));
             int unsure = predicted.trackCount() - confident.size();
             return new Selection(video, writer.commit(), writer.count(), confident.size(), unsure);

@@ -19,8 +19,10 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Writes the dataset of the next round of self-training, with what {@link LabelSelector} selects as its labels. Validation and videos stay
@@ -41,20 +43,23 @@ public record NextLabels(Storage storage) {
         List<Selection> selections = selector.select(dataset, frames -> alive.run());
         long segments = selections.stream().mapToLong(Selection::segmentCount).sum();
         return new RoundDataset(
-                segments == 0 ? "" : write(dataset, selector.classes(dataset), selections, output),
+                segments == 0 ? "" : write(dataset, selector.predictor().classes(), selections, output),
                 (int) selections.stream().filter(one -> one.segmentCount() > 0).count(),
                 segments,
                 selections.stream().mapToInt(Selection::confident).sum(),
                 selections.stream().mapToInt(Selection::unsure).sum());
     }
 
+    /** @param predicted the classes that the model gives; they follow those of the dataset */
     private String write(
-            AssembledDataset dataset, List<String> classes, List<Selection> selections, OutputFolder output) {
+            AssembledDataset dataset, List<String> predicted, List<Selection> selections, OutputFolder output) {
+        Set<String> classes = new LinkedHashSet<>(dataset.train().classes());
+        classes.addAll(predicted);
         MessageDigest digest = Sha256.begin();
         try (FileSystem.Draft train = output.stage(TRAIN);
                 FileSystem.Draft val = output.stage("val.json");
                 FileSystem.Draft videos = output.stage("videos.jsonl")) {
-            writeSegments(new DigestOutputStream(train.stream(), digest), classes, selections);
+            writeSegments(new DigestOutputStream(train.stream(), digest), List.copyOf(classes), selections);
             Files.copy(dataset.file("val.json"), new DigestOutputStream(val.stream(), digest));
             Files.copy(dataset.file("videos.jsonl"), new DigestOutputStream(videos.stream(), digest));
             String hex = Sha256.finish(digest);

@@ -1,7 +1,6 @@
 package io.flowcut.activities.training.rounds;
 
-import static io.flowcut.workflows.error.FlowCutException.badInput;
-
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
@@ -53,9 +52,6 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
      * @throws FlowCutException of type BadInput when the dataset has nothing to validate on
      */
     public Validation process(InstanceModel model, double minScore, ValidationSamples samples, Runnable alive) {
-        if (!dataset.hasVal()) {
-            throw badInput(dataset, "no video is kept for validation; assemble it with assembly.valShare above 0");
-        }
         List<Example> segments = Example.spread(dataset.val(), most);
         int count = segments.size();
         YtvisEvaluator.Clips clips = new YtvisEvaluator.Clips();
@@ -72,10 +68,8 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
                             track.masks().stream().allMatch(mask -> mask.mask().liesMostlyIn(ignored)));
                 }
                 samples.offer(i, count, segment, tracks);
-                List<Track> truth = segment.objects().stream()
-                        .map(object -> object.asTrack(1))
-                        .toList();
-                clips.add(segment.frames().size(), truth, tracks);
+                List<Track> truth = ComputedList.of(segment.objects(), object -> object.asTrack(1));
+                clips.add(segment.frames().size(), List.copyOf(truth), tracks);
                 alive.run();
             }
         }

@@ -11,6 +11,7 @@ import io.flowcut.activities.video.FrameSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * An image of some validation segments: the first frame of each with its labels, and beside it the same frame with what
@@ -23,7 +24,6 @@ public final class ValidationSamples {
     private final LabelledVideos videos;
     private final double minScore;
     private final ContactSheet sheet = new ContactSheet();
-    private int shown;
 
     /** @param minScore score from which a predicted object is shown */
     public ValidationSamples(LabelledVideos videos, double minScore) {
@@ -34,15 +34,14 @@ public final class ValidationSamples {
     /**
      * Takes a segment, or leaves it out: those that are shown are spread evenly over all.
      *
-     * @param number of the segment, from 0; called in this order
+     * @param number of the segment, from 0
      * @param predicted objects in it as tracks through its frames, from 0
      */
     void offer(int number, int segments, Example segment, List<Track> predicted) {
         int most = Math.min(MOST, segments);
-        if (shown == most || number < (long) shown * segments / most) {
+        if (IntStream.range(0, most).noneMatch(shown -> (long) shown * segments / most == number)) {
             return;
         }
-        shown++;
         int frame = segment.frames().get(0);
         try (FrameSource source = videos.frames(segment.video())) {
             RgbImage image = source.read(frame);
@@ -62,11 +61,8 @@ public final class ValidationSamples {
                 .sorted(Comparator.comparingDouble(Track::score))
                 .toList();
         for (int i = 0; i < sure.size(); i++) {
-            for (TrackMask mask : sure.get(i).masks()) {
-                if (mask.frame() == 0) {
-                    overlay.add(sure.size() - i, mask.mask());
-                }
-            }
+            int colour = sure.size() - i;
+            TrackMask.at(sure.get(i).masks(), 0).ifPresent(mask -> overlay.add(colour, mask.mask()));
         }
         double best = predicted.stream().mapToDouble(Track::score).max().orElse(0);
         String score = String.format(Locale.ROOT, "%.2f", best);

@@ -111,8 +111,8 @@ final class VideoLabels {
                 }
             }
         }
-        return new Frame(
-                given, video.isComplete(List.of(frame)) || !wanted.test(frame) ? Map.of() : added(frame, given));
+        boolean open = wanted.test(frame) && !video.isComplete(List.of(frame));
+        return new Frame(given, open ? added(frame, given) : Map.of());
     }
 
     private static Stream<Rle> masks(List<SegmentObject> objects) {
@@ -138,11 +138,7 @@ final class VideoLabels {
     }
 
     /** Takes a pair of frames with the predicted tracks that match in it. */
-    void offer(Segment pair) {
-        write(pair.frames(), pair.objects());
-    }
-
-    private void write(List<Integer> pair, List<SegmentObject> matched) {
+    void offer(List<Integer> pair, List<SegmentObject> matched) {
         List<Frame> both = pair.stream().map(frames::get).toList();
         Integer index = givenPairs.remove(pair);
         List<SegmentObject> objects = new ArrayList<>(index == null ? List.of() : given(present.get(index), pair));
@@ -167,7 +163,7 @@ final class VideoLabels {
      * @param distinct the frames that were predicted, without those that repeat them
      */
     void finish(IntStream distinct) {
-        List.copyOf(givenPairs.keySet()).forEach(pair -> write(pair, List.of()));
+        List.copyOf(givenPairs.keySet()).forEach(pair -> offer(pair, List.of()));
         BitSet single = new BitSet();
         distinct.forEach(single::set);
         givenIn.keySet().forEach(single::set);

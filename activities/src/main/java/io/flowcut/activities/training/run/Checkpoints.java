@@ -96,11 +96,7 @@ final class Checkpoints {
         return state(ref, checkpoint);
     }
 
-    /**
-     * Makes sure that no other process has replaced the last checkpoint, and deleted its files.
-     *
-     * @throws StepStoppedException when another process has kept one meanwhile
-     */
+    /** @throws StepStoppedException when another process has replaced the last checkpoint, and deleted its files */
     void requireLast() {
         if (!store.find(key).map(ArtifactRef::sha256).equals(last.map(ArtifactRef::sha256))) {
             String cause = "another process trains this model: it goes on from there";

@@ -47,11 +47,6 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         /** Opening the session takes at most one hundredth of a leg. */
         public static final LegLength STANDARD =
                 new LegLength(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(10), 100);
-
-        private boolean reached(long openingNanos, long legNanos) {
-            long wanted = Math.max(shortest.toNanos(), openingNanos * openings);
-            return legNanos >= Math.min(wanted, longest.toNanos());
-        }
     }
 
     /** The state of a round: that of its last checkpoint, where there is one, or its start. */
@@ -77,14 +72,12 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     public LegResult run(LegRequest request, Consumer<LegHeartbeat> progress) {
         Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.from());
         // An attempt before this one may have come further.
-        RoundState from = checkpoints
-                .latest()
-                .filter(latest -> latest.step() > request.from().step())
-                .orElse(request.from());
+        Optional<RoundState> further =
+                checkpoints.latest().filter(one -> one.step() > request.from().step());
         long start = System.nanoTime();
         try (ClipSource clips = backend.clips(request.data().uri(), request.config());
                 TrainingSession session = backend.session(request.config(), clips)) {
-            Leg leg = new Leg(request, checkpoints, session, from);
+            Leg leg = new Leg(request, checkpoints, session, further.orElse(request.from()));
             Optional<String> trouble = leg.train(progress, System.nanoTime() - start);
             boolean arrived = trouble.isEmpty() && leg.state.step() == request.until();
             Optional<ArtifactRef> model =
@@ -140,6 +133,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         Optional<String> train(Consumer<LegHeartbeat> progress, long openingNanos) {
             long start = System.nanoTime();
             boolean first = session.step() == 0;
+            long wanted = Math.max(length.shortest().toNanos(), openingNanos * length.openings());
+            long enough = Math.min(wanted, length.longest().toNanos());
             while (session.step() < until) {
                 try {
                     note(session.advance());
@@ -163,7 +158,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 }
                 long nanos = System.nanoTime() - start;
                 boolean seen = first && nanos >= length.first().toNanos();
-                if (seen || (due && length.reached(openingNanos, nanos))) {
+                if (seen || (due && nanos >= enough)) {
                     keep();
                     break;
                 }

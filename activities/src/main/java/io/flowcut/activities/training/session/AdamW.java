@@ -83,9 +83,7 @@ final class AdamW {
     }
 
     void clearGradients() {
-        for (Parameter weight : weights.values()) {
-            JniUtils.zeroGrad((PtNDArray) weight.getArray());
-        }
+        weights.values().forEach(weight -> JniUtils.zeroGrad((PtNDArray) weight.getArray()));
     }
 
     double gradientNorm(NDManager scope) {

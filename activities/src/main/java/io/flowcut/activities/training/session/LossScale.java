@@ -21,7 +21,6 @@ final class LossScale {
         value = used ? FIRST : 1;
     }
 
-    /** Factor of the loss. */
     double value() {
         return value;
     }

@@ -35,16 +35,16 @@ class SetLossTest {
                 logits[i] = 10 * left[i] - 5;
                 logits[64 + i] = i % 8 > 4 ? 5 : -5;
             }
-            Predictions predictions = new Predictions(
-                    manager.create(new float[] {3, 0, 3, 0}, new Shape(1, 1, 2, 2)),
-                    manager.create(logits, new Shape(1, 1, 1, 2, 8, 8)));
+            NDArray classes = manager.create(new float[] {3, 0, 3, 0}, new Shape(1, 1, 2, 2));
+            NDArray masks = manager.create(logits, new Shape(1, 1, 1, 2, 8, 8));
             for (boolean complete : List.of(false, true)) {
                 ClipFrames frames = new ClipFrames(new byte[3 * 64], new byte[0]);
                 TrainingClip clip = new TrainingClip(
                         1, 8, 8, frames, List.of(new ClipSource.ObjectLabel("left", 1)), new byte[64], complete);
                 BitSet spared = new ClipMatcher(200)
                         .match(
-                                predictions,
+                                classes,
+                                masks,
                                 List.of(clip),
                                 manager.create(left, new Shape(1, 1, 8, 8)),
                                 new SplittableRandom(1))

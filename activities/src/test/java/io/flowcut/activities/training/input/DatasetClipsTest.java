@@ -327,7 +327,10 @@ class DatasetClipsTest {
             assertThat(frames.read(video, 0).pixels()).isSameAs(first);
             frames.read(video, 1);
             frames.read(video, 2);
-            assertThat(frames.held()).isEqualTo(2L * frame);
+            assertThat(frames.frames.asMap().values().stream()
+                            .mapToLong(image -> image.pixels().length)
+                            .sum())
+                    .isEqualTo(2L * frame);
             assertThat(frames.read(video, 0).pixels()).isEqualTo(first);
             // A quarter of the pixels, each the mean of four.
             assertThat(first[1] & 0xff).isEqualTo(RedBoxes.green(1));
