@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /** The class-agnostic average precision of tracks, over the IoU thresholds 0.5 to 0.95, as the whole area under the precision-recall curve. */
@@ -32,11 +33,8 @@ public final class TrackAp {
         int objects = results.values().stream()
                 .mapToInt(result -> result.objects().size())
                 .sum();
-        return IntStream.range(10, 20)
-                        .mapToDouble(step -> precisions(hits, step / 20.0))
-                        .average()
-                        .orElseThrow()
-                / Math.max(1, objects);
+        DoubleStream sums = IntStream.range(10, 20).mapToDouble(step -> precisions(hits, step / 20.0));
+        return sums.average().orElseThrow() / Math.max(1, objects);
     }
 
     /** The sum of the interpolated precision at each hit. Masks are disjoint, so above an IoU of 0.5 an object has one hit at most. */

@@ -64,8 +64,6 @@ public final class TrackEvaluation {
     private int frames;
 
     /**
-     * How well the video was found.
-     *
      * @param frames number of frames with truth
      * @param bestTrack the one track that fits all objects together best; empty when there is none
      * @param bestTrackIou its mean IoU with them over the frames
@@ -102,9 +100,7 @@ public final class TrackEvaluation {
     public record ObjectScore(int object, OptionalInt track, double meanJ) {}
 
     /**
-     * How well a track fits any object.
-     *
-     * @param iou its best IoU with one, over the pixels of all frames
+     * @param iou its best IoU with any object, over the pixels of all frames
      * @param stray whether less than a fifth of its pixels lie on objects
      */
     public record TrackScore(int track, double iou, boolean stray) {}

@@ -83,7 +83,6 @@ public record LabelRun(
     /**
      * @param uri where it lies now
      * @param digest SHA-256 of its content
-     * @param frames its length
      * @param shots the first frame of each shot
      * @param footage null in formats 1 and 2, whose videos were labelled whole
      * @param ignored as in {@link Coverage}; format 3 has none
@@ -143,7 +142,6 @@ public record LabelRun(
         return !uri.matches("(?is).*\\.(json|ya?ml)/?");
     }
 
-    /** Its videos by their ids. */
     public Map<String, SourceVideo> byId() {
         return videos.stream().collect(Collectors.toMap(SourceVideo::videoId, video -> video));
     }
@@ -163,11 +161,7 @@ public record LabelRun(
         });
     }
 
-    /**
-     * Reads run.json of an output folder.
-     *
-     * @throws FlowCutException of type BadInput when there is none or it lacks something
-     */
+    /** @throws FlowCutException of type BadInput when the folder has no run.json, or that lacks something */
     public static LabelRun read(LabelFiles files, String folder) {
         try (InputStream in = files.open(folder, OutputNames.SUMMARY)) {
             LabelRun run = MAPPER.readValue(in, LabelRun.class);

@@ -39,9 +39,7 @@ public record Lettering(int height) {
     }
 
     /**
-     * Draws a line of text.
-     *
-     * @param x its left end
+     * @param x left end of the line
      * @param y lower end of its capital letters
      * @param colour red, green and blue, 8 bits each
      * @param stroke width of the lines that the letters are made of, pixels

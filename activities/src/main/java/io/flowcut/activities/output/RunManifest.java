@@ -11,6 +11,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -62,10 +63,11 @@ public record RunManifest(String output, String name, String finished, String di
 
     /** What the last runs into all output folders refer to. */
     public static List<RunManifest> all(ArtifactStore store) {
-        return new Garbage(store)
-                .manifests().entrySet().stream()
-                        .flatMap(entry -> read(entry.getKey(), entry.getValue()).stream())
-                        .toList();
+        List<RunManifest> runs = new ArrayList<>();
+        new Garbage(store)
+                .manifests()
+                .forEach((id, content) -> read(id, content).ifPresent(runs::add));
+        return runs;
     }
 
     public void write(ArtifactStore store) {

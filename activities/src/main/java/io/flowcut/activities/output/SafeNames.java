@@ -13,11 +13,7 @@ public final class SafeNames {
 
     private SafeNames() {}
 
-    /**
-     * Returns the name.
-     *
-     * @throws FlowCutException of type BadInput when it could lead out of its folder or cannot be a file name
-     */
+    /** @throws FlowCutException of type BadInput when the name could lead out of its folder or cannot be a file name */
     public static String require(String name, String whose) {
         if (name.isBlank() || name.equals(".") || name.equals("..")) {
             throw badInput(whose, "the name \"" + name + "\" cannot be a file name");

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Scores masks as the official evaluator of DAVIS 2017 does. The true objects of a sequence are those that its first
@@ -46,11 +47,8 @@ public record DavisEvaluator(Task task, int maxProposals) {
      *     or holds a label that is too high
      */
     public DavisResult evaluate(List<Clip> truth, Path found) {
-        return new DavisResult(
-                task,
-                truth.stream()
-                        .map(clip -> evaluate(clip, found.resolve(clip.name())))
-                        .toList());
+        Stream<DavisResult.Sequence> sequences = truth.stream().map(clip -> evaluate(clip, found.resolve(clip.name())));
+        return new DavisResult(task, sequences.toList());
     }
 
     private DavisResult.Sequence evaluate(Clip sequence, Path folder) {

@@ -39,7 +39,6 @@ public record DavisResult(DavisEvaluator.Task task, List<Sequence> sequences) {
      */
     public record Sequence(
             String name, int frames, int framesEvaluated, int width, int height, int proposals, List<Subject> objects) {
-        /** Means over the objects, under their official names. */
         public Map<String, Double> metrics() {
             return DavisResult.metrics(objects);
         }

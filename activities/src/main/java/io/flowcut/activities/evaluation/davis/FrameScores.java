@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
  */
 record FrameScores(int found, double[][] region, double[][] contour) {
     /**
-     * Compares a frame. Void pixels of the truth are background.
+     * Void pixels of the truth are background.
      *
      * @param objects number of true objects; labels above are background
      * @param found labels of the same size, without void pixels

@@ -42,7 +42,6 @@ public final class SingleObjectEvaluator {
             return clip.name();
         }
 
-        /** The scores of what is taken for the object. */
         public Subject score(Choice choice) {
             return switch (choice) {
                 case FIRST -> first;

@@ -19,8 +19,6 @@ final class Hota {
     /** The sum over all matches of how well their object and track agree throughout the sequence. */
     private final double[] association = new double[THRESHOLDS];
 
-    private long detections;
-
     static Hota of(Overlaps sequence) {
         Map<Pair, Double> alignment = alignment(sequence);
         Map<Pair, int[]> matched = new LinkedHashMap<>();
@@ -39,7 +37,6 @@ final class Hota {
                 hota.association[t] += (double) frames[t] * frames[t] / (sequence.lengths(pair) - frames[t]);
             }
         });
-        hota.detections = (long) sequence.objects().size() + sequence.tracks().size();
         return hota;
     }
 
@@ -64,31 +61,19 @@ final class Hota {
     }
 
     void add(Hota other) {
-        detections += other.detections;
         for (int t = 0; t < THRESHOLDS; t++) {
             matches[t] += other.matches[t];
             association[t] += other.association[t];
         }
     }
 
-    double hota() {
-        return mean(t -> Math.sqrt(detA(t) * assA(t)));
-    }
-
-    double detA() {
-        return mean(this::detA);
-    }
-
-    private double detA(int threshold) {
-        return (double) matches[threshold] / Math.max(1, detections - matches[threshold]);
-    }
-
-    double assA() {
-        return mean(this::assA);
-    }
-
-    private double assA(int threshold) {
-        return association[threshold] / Math.max(1, matches[threshold]);
+    /** @param detections the true and the predicted ones together */
+    void putMetrics(Map<String, Number> metrics, long detections) {
+        IntToDoubleFunction detA = t -> (double) matches[t] / Math.max(1, detections - matches[t]);
+        IntToDoubleFunction assA = t -> association[t] / Math.max(1, matches[t]);
+        metrics.put("HOTA", mean(t -> Math.sqrt(detA.applyAsDouble(t) * assA.applyAsDouble(t))));
+        metrics.put("DetA", mean(detA));
+        metrics.put("AssA", mean(assA));
     }
 
     private static double mean(IntToDoubleFunction atThreshold) {

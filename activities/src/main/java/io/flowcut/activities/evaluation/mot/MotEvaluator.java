@@ -96,7 +96,7 @@ public final class MotEvaluator {
             Preprocessing rules =
                     new Preprocessing(name, masks, options.centres(), classes.benchmark(), classes.in(truth));
             requireFit(truth, tracks, rules);
-            Predicate<MotDetection> wanted = wanted(truth, tracks, firstClass, classes);
+            Predicate<MotDetection> wanted = classes.inPredictions(predicted, firstClass, truth, tracks);
             IntUnaryOperator place = places(truth, tracks, first);
             Overlaps overlaps = new Overlaps();
             frames(truth, tracks, first, info).forEach(frame -> {
@@ -207,21 +207,6 @@ public final class MotEvaluator {
             String sizes = " has frames of " + found.size() + ", but its ground truth has " + truth.size();
             throw badInput(found.source(), rules.sequence() + sizes);
         }
-    }
-
-    /** Which predictions count. */
-    private Predicate<MotDetection> wanted(Sequence truth, Sequence found, int firstClass, ScoredClasses classes) {
-        Optional<Set<String>> wanted = options.category()
-                .map(name -> found.text()
-                        ? classes.inPredictions(
-                                name, DatasetFinder.motClasses(found.source(), predicted), firstClass, truth, found)
-                        : Set.of(name));
-        if (wanted.isEmpty() && classes.benchmark() && found.text() && found.masks()) {
-            // TrackEval reads one class of a MOTS file alone.
-            wanted = Optional.of(classes.inMots(truth));
-        }
-        Set<String> categories = wanted.orElse(null);
-        return one -> categories == null || (one.category() != null && categories.contains(one.category()));
     }
 
     /** A sequence with a seqinfo.ini is annotated to its end. Of any other text, nothing is known after its last line. */

@@ -91,9 +91,7 @@ public final class MotScores {
     public Map<String, Number> metrics() {
         long falsePositives = predictedDetections - matches;
         Map<String, Number> metrics = new LinkedHashMap<>();
-        metrics.put("HOTA", hota.hota());
-        metrics.put("DetA", hota.detA());
-        metrics.put("AssA", hota.assA());
+        hota.putMetrics(metrics, trueDetections + predictedDetections);
         metrics.put("IDF1", share(2 * identityMatches, trueDetections + predictedDetections));
         metrics.put("MOTA", trueDetections == 0 ? 0 : share(matches - falsePositives - switches, trueDetections));
         metrics.put("CLR_Re", share(matches, trueDetections));

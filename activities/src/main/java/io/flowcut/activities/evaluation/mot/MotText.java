@@ -19,14 +19,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
-/** Collects the rows of a file of MOTChallenge or MOTS text into a sequence. */
+/** Collects the rows of a file of MOTChallenge or MOTS text into a sequence. Classes stay numbers, since what these stand for is decided for the whole set. */
 final class MotText {
-    /** Classes are read as their numbers, since what these stand for is decided for the whole set. */
-    private static final List<String> NUMBERS =
-            IntStream.rangeClosed(1, 2000).mapToObj(Integer::toString).toList();
-
     private static final String ZERO = "0";
 
     private final Path file;
@@ -44,7 +39,7 @@ final class MotText {
     static Map<String, Sequence> read(Map<String, Path> files) {
         Map<String, MotText> texts = new TreeMap<>();
         files.forEach((name, file) -> texts.put(name, new MotText(file)));
-        MotLabels.read(files, NUMBERS, label -> {
+        MotLabels.read(files, label -> {
             String name = label.image().name();
             Objects.requireNonNull(texts.get(name)).add(label);
         });
@@ -59,7 +54,7 @@ final class MotText {
 
     static boolean hasFrameZero(Map<String, Path> files) {
         boolean[] found = {false};
-        MotLabels.read(files, NUMBERS, label -> found[0] |= label.image().frame() == 0);
+        MotLabels.read(files, label -> found[0] |= label.image().frame() == 0);
         return found[0];
     }
 

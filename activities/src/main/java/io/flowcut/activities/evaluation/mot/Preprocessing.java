@@ -52,13 +52,10 @@ record Preprocessing(String sequence, boolean masks, boolean centres, boolean be
                 kept.add(new Overlap(new Pair(object.id(), predicted.get(track).id()), one.iou()));
             }
         }
-        sequence.add(
-                candidates.stream().filter(this::counts).map(MotDetection::id).toList(),
-                IntStream.range(0, predicted.size())
-                        .filter(j -> !excused.get(j))
-                        .mapToObj(j -> predicted.get(j).id())
-                        .toList(),
-                kept);
+        List<Long> objects =
+                candidates.stream().filter(this::counts).map(MotDetection::id).toList();
+        IntStream tracks = IntStream.range(0, predicted.size()).filter(j -> !excused.get(j));
+        sequence.add(objects, tracks.mapToObj(j -> predicted.get(j).id()).toList(), kept);
     }
 
     private double similarity(MotDetection truth, MotDetection predicted) {
@@ -81,10 +78,8 @@ record Preprocessing(String sequence, boolean masks, boolean centres, boolean be
             return object.ignored();
         }
         String category = object.category();
-        return category != null
-                && !counts(object)
-                && (DISTRACTORS.contains(category)
-                        || (sequence.startsWith("MOT20") && category.equals(DISTRACTOR_OF_MOT20)));
+        boolean vehicle = sequence.startsWith("MOT20") && DISTRACTOR_OF_MOT20.equals(category);
+        return category != null && !counts(object) && (DISTRACTORS.contains(category) || vehicle);
     }
 
     private static BitSet inIgnoreRegion(List<MotDetection> truth, List<MotDetection> predicted) {

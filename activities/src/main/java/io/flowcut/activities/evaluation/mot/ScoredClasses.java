@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,6 +26,7 @@ final class ScoredClasses {
     private final Path root;
     private final Collection<Sequence> sequences;
     private final boolean masks;
+    private final Optional<String> category;
     private final Map<Path, List<String>> lists = new HashMap<>();
     private final int first;
     private final boolean benchmark;
@@ -37,7 +39,8 @@ final class ScoredClasses {
         this.root = root;
         this.sequences = sequences;
         this.masks = masks;
-        if (info || options.category().isPresent() || !options.truthCategories().isEmpty()) {
+        category = options.category();
+        if (info || category.isPresent() || !options.truthCategories().isEmpty()) {
             sequences.stream()
                     .filter(Sequence::text)
                     .forEach(one -> lists.put(one.source(), DatasetFinder.motClasses(one.source(), root)));
@@ -45,7 +48,7 @@ final class ScoredClasses {
         first = MotText.firstClass(sequences);
         benchmark =
                 info && first == 1 && lists.values().stream().allMatch(list -> list.isEmpty() || fitsBenchmark(list));
-        chosen = options.truthCategories().isEmpty() ? choose(options.category()) : options.truthCategories();
+        chosen = options.truthCategories().isEmpty() ? choose() : options.truthCategories();
         options.truthCategories().forEach(this::requireUsed);
     }
 
@@ -60,11 +63,10 @@ final class ScoredClasses {
                 : list.size() == 1 || list.indexOf("distractor") == MotLabels.CLASSES.indexOf("distractor");
     }
 
-    private List<String> choose(Optional<String> category) {
+    private List<String> choose() {
         if (category.isPresent()) {
             String name = category.get();
-            boolean classes =
-                    sequences.stream().anyMatch(one -> !one.categories().isEmpty());
+            boolean classes = !rows(List.of()).isEmpty();
             boolean listed = lists.values().stream()
                     .anyMatch(list -> !numbers(name, list, first).isEmpty());
             // Many sets have the layout of MOTChallenge and other classes, whereas those of MOTS are a part of its
@@ -108,16 +110,28 @@ final class ScoredClasses {
         return wanted.isEmpty() ? Optional.empty() : Optional.of(numbers);
     }
 
-    /** The numbers of a class in predictions that are text. Without a class list, they are those of the ground truth or of the format. */
-    Set<String> inPredictions(String name, List<String> list, int firstClass, Sequence truth, Sequence predicted) {
-        List<String> usual = predicted.masks() ? MotLabels.MOTS_CLASSES : MotLabels.CLASSES;
-        List<String> names = list.isEmpty() ? list(truth) : list;
-        return names.isEmpty() ? numbers(name, usual, 1) : numbers(name, names, firstClass);
+    /**
+     * Which predictions count. In text without a class list, the numbers are those of the ground truth or of the format.
+     *
+     * @param folder the predictions as the user named them
+     */
+    Predicate<MotDetection> inPredictions(Path folder, int firstClass, Sequence truth, Sequence found) {
+        if (category.isPresent() && found.text()) {
+            List<String> own = DatasetFinder.motClasses(found.source(), folder);
+            List<String> names = own.isEmpty() ? list(truth) : own;
+            List<String> usual = found.masks() ? MotLabels.MOTS_CLASSES : MotLabels.CLASSES;
+            return among(
+                    names.isEmpty() ? numbers(category.get(), usual, 1) : numbers(category.get(), names, firstClass));
+        }
+        if (benchmark && found.text() && found.masks()) {
+            // TrackEval reads one class of a MOTS file alone, and MOTS has other numbers than boxes have.
+            return among(in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MotLabels.MOTS_CLASSES, 1)));
+        }
+        return category.isPresent() ? among(Set.of(category.get())) : any -> true;
     }
 
-    /** The numbers of the scored classes in predictions of MOTS text, which has other numbers than boxes have. */
-    Set<String> inMots(Sequence truth) {
-        return in(truth).filter(any -> masks).orElse(numbers(PEDESTRIAN, MotLabels.MOTS_CLASSES, 1));
+    private static Predicate<MotDetection> among(Set<String> classes) {
+        return one -> one.category() != null && classes.contains(one.category());
     }
 
     private List<String> list(Sequence truth) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.evaluation.ytvis;
 
+import io.flowcut.workflows.video.Bisection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -38,10 +39,9 @@ record PrecisionCurve(double[][] precision, double[] recall) {
         }
         // The sort is stable, so that equal scores stay in the order of the videos.
         hits.sort(Comparator.comparingDouble(Hit::score).reversed());
-        int thresholds = VideoMatches.IOU.length;
-        double[][] precision = new double[thresholds][];
-        double[] recall = new double[thresholds];
-        for (int t = 0; t < thresholds; t++) {
+        double[][] precision = new double[VideoMatches.IOU.length][];
+        double[] recall = new double[precision.length];
+        for (int t = 0; t < precision.length; t++) {
             int found = 0;
             int counted = 0;
             double[] recallAt = new double[hits.size()];
@@ -74,13 +74,10 @@ record PrecisionCurve(double[][] precision, double[] recall) {
             precisionAt[i - 1] = Math.max(precisionAt[i - 1], precisionAt[i]);
         }
         double[] sampled = new double[RECALL.length];
-        int i = 0;
-        for (int r = 0; r < sampled.length; r++) {
-            while (i < recallAt.length && recallAt[i] < RECALL[r]) {
-                i++;
-            }
-            sampled[r] = i < recallAt.length ? precisionAt[i] : 0;
-        }
+        Arrays.setAll(sampled, r -> {
+            int first = Bisection.count(recallAt.length, i -> recallAt[i] < RECALL[r]);
+            return first < recallAt.length ? precisionAt[first] : 0;
+        });
         return sampled;
     }
 }

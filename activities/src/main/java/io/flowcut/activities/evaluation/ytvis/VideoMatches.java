@@ -105,14 +105,11 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
         int[] ignored = new int[results.size()];
         for (int t = 0; t < IOU.length; t++) {
             boolean[] taken = new boolean[ignore.length];
+            IntPredicate counting = g -> !ignore[g] && !taken[g];
+            IntPredicate other = g -> ignore[g] && (!taken[g] || truths.get(g).crowd());
             for (int d = 0; d < scores.length; d++) {
-                int best = best(iou[d], IOU[t], g -> !taken[g] && !ignore[g]);
-                if (best < 0) {
-                    best = best(
-                            iou[d],
-                            IOU[t],
-                            g -> ignore[g] && (!taken[g] || truths.get(g).crowd()));
-                }
+                int best = best(iou[d], IOU[t], counting);
+                best = best < 0 ? best(iou[d], IOU[t], other) : best;
                 if (best >= 0) {
                     taken[best] = true;
                     matched[d] |= 1 << t;

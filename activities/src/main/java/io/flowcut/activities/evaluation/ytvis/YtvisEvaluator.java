@@ -9,6 +9,7 @@ import io.flowcut.activities.formats.vis.VisFile.Entry;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,8 +32,6 @@ public final class YtvisEvaluator {
     private static final int AGNOSTIC = VisFile.NO_CATEGORY;
 
     /**
-     * The metrics of YouTube-VIS.
-     *
      * @param annotations number of true objects, crowds included
      * @param classAware means over the categories
      * @param perCategory by the id of the category
@@ -133,12 +132,8 @@ public final class YtvisEvaluator {
         if (truths.isEmpty() && results.isEmpty()) {
             return;
         }
-        double[][] iou = new double[results.size()][truths.size()];
-        for (int d = 0; d < iou.length; d++) {
-            for (int g = 0; g < iou[d].length; g++) {
-                iou[d][g] = results.get(d).iou(truths.get(g));
-            }
-        }
+        double[][] iou = new double[results.size()][];
+        Arrays.setAll(iou, d -> truths.stream().mapToDouble(results.get(d)::iou).toArray());
         for (Area range : Area.values()) {
             matches.put(new Key(category, range), VideoMatches.match(truths, results, iou, range));
         }

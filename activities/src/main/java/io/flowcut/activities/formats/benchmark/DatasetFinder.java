@@ -11,11 +11,13 @@ import io.flowcut.activities.output.SafeNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,16 +63,16 @@ public final class DatasetFinder {
         if (MaskFolder.isStack(found)) {
             return new PngDataset(List.of(clip(found)));
         }
-        Stream<String> ofSets = set.map(List::of).orElse(USUAL_SETS).stream()
-                .flatMap(name -> Stream.of(name + ".json", name + "/instances.json"));
-        Optional<Path> json = Files.isRegularFile(found)
-                ? Optional.of(found)
-                : fileIn(found, Stream.concat(Stream.of(OutputNames.ANNOTATIONS, "instances.json"), ofSets));
+        List<String> files = new ArrayList<>(List.of(OutputNames.ANNOTATIONS, "instances.json"));
+        set.map(List::of)
+                .orElse(USUAL_SETS)
+                .forEach(name -> Collections.addAll(files, name + ".json", name + "/instances.json"));
+        Optional<Path> json =
+                Files.isRegularFile(found) ? Optional.of(found) : fileIn(found, files.toArray(String[]::new));
         if (json.isPresent()) {
             String name = json.get().getFileName().toString().replaceFirst("(?i)\\.json$", "");
-            return new VisDataset(
-                    VisFile.open(json.get()),
-                    folderIn(json.get().resolveSibling(""), "JPEGImages", name + "/JPEGImages"));
+            Optional<Path> images = folderIn(json.get().resolveSibling(""), "JPEGImages", name + "/JPEGImages");
+            return new VisDataset(VisFile.open(json.get()), images);
         }
         if (!isDavis(found) && MaskFolder.isOne(found)) {
             return new PngDataset(List.of(clip(found)));
@@ -89,23 +91,23 @@ public final class DatasetFinder {
     private static Clip clip(Path masks) {
         Location place = Location.of(masks);
         String name = MaskFolder.isStack(masks) ? Location.stem(place.name()) : place.name();
-        return new Clip(
-                CellTracking.video(place.parent().name() + "/" + place.name()).orElse(name), masks);
+        Optional<String> sequence = CellTracking.video(place.parent().name() + "/" + place.name());
+        return new Clip(sequence.orElse(name), masks);
     }
 
-    /** The sequences of the Cell Tracking Challenge in a folder, of the first of some kinds that it has. */
-    private static List<Clip> cells(Path folder, String... kinds) {
-        return Stream.of(kinds)
-                .map(kind -> subfolders(folder).stream()
-                        .map(name -> name.replaceFirst("_(GT|RES)$", "") + kind)
-                        .distinct()
-                        .map(folder::resolve)
-                        .filter(MaskFolder::isOne)
-                        .map(DatasetFinder::clip)
-                        .toList())
-                .filter(clips -> !clips.isEmpty())
-                .findFirst()
-                .orElse(List.of());
+    /** The sequences of the Cell Tracking Challenge in a folder: those of one kind, or else those of another. */
+    private static List<Clip> cells(Path folder, String kind, String otherwise) {
+        List<Clip> clips = cells(folder, kind);
+        return clips.isEmpty() ? cells(folder, otherwise) : clips;
+    }
+
+    private static List<Clip> cells(Path folder, String kind) {
+        Stream<Path> places =
+                subfolders(folder).stream().map(name -> folder.resolve(name.replaceFirst("_(GT|RES)$", "") + kind));
+        return places.distinct()
+                .filter(MaskFolder::isOne)
+                .map(DatasetFinder::clip)
+                .toList();
     }
 
     /**
@@ -129,10 +131,10 @@ public final class DatasetFinder {
         }
         Path masks = masks(folder, annotations);
         Optional<Path> images = inDavis(folder, "JPEGImages").map(DatasetFinder::resolution);
-        return inDavis(folder, "ImageSets")
-                .map(lists -> listed(lists, years, sets))
-                .orElseGet(() -> requireSome(masks, subfolders(masks)))
-                .stream()
+        Optional<Path> lists = inDavis(folder, "ImageSets");
+        List<String> names =
+                lists.isPresent() ? listed(lists.get(), years, sets) : requireSome(masks, subfolders(masks));
+        return names.stream()
                 .map(name ->
                         new Clip(name, masks.resolve(name), images.map(all -> all.resolve(name)), Optional.empty()))
                 .toList();
@@ -140,22 +142,19 @@ public final class DatasetFinder {
 
     /** All clips of a folder, whatever lists it has. In a DAVIS tree, the folder {@code Ignore} marks what does not count. */
     public static List<Clip> clips(Path folder) {
-        List<Clip> cells = cells(folder, "_GT/TRA", "_RES");
-        if (!cells.isEmpty()) {
-            return cells;
+        List<Clip> clips = new ArrayList<>(cells(folder, "_GT/TRA", "_RES"));
+        if (!clips.isEmpty()) {
+            return clips;
         }
         Path masks = masks(folder, UNSUPERVISED);
-        List<String> names = subfolders(masks);
-        if (names.isEmpty()) {
+        for (String name : subfolders(masks)) {
+            Path own = folderIn(masks, name + "/masks").orElse(masks.resolve(name));
+            clips.add(new Clip(name, own, Optional.empty(), inDavis(folder, "Ignore/" + name)));
+        }
+        if (clips.isEmpty()) {
             throw badInput(folder, "no true masks; expected PNGs, or a folder of them for each clip");
         }
-        return names.stream()
-                .map(name -> new Clip(
-                        name,
-                        folderIn(masks, name + "/masks").orElse(masks.resolve(name)),
-                        Optional.empty(),
-                        inDavis(folder, "Ignore/" + name)))
-                .toList();
+        return clips;
     }
 
     private static boolean isDavis(Path folder) {
@@ -178,10 +177,12 @@ public final class DatasetFinder {
     }
 
     private static List<String> listed(Path lists, List<String> years, List<String> sets) {
-        List<String> names = sets.stream()
-                .flatMap(set -> fileIn(lists, years.stream().map(year -> year + "/" + set + ".txt")).stream())
-                .flatMap(list -> requireSome(list, lines(list)).stream())
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (String set : sets) {
+            String[] places =
+                    years.stream().map(year -> year + "/" + set + ".txt").toArray(String[]::new);
+            fileIn(lists, places).ifPresent(list -> names.addAll(requireSome(list, lines(list))));
+        }
         if (names.isEmpty()) {
             throw badInput(
                     lists, "no list " + String.join(".txt or ", sets) + ".txt below " + String.join(", ", years));
@@ -225,60 +226,58 @@ public final class DatasetFinder {
 
     /** The files of MOTChallenge or MOTS text by the names of their sequences; empty where there are none. */
     public static Map<String, Path> motTexts(Path path) {
-        Stream<Stream<Path>> single = Stream.of(
-                Stream.of(existing(path))
-                        .filter(file ->
-                                !Location.of(file).name().matches("(?is).*\\.json") && !MaskFolder.isStack(file)),
-                fileIn(path, Stream.of(IN_SEQUENCE)).stream(),
-                FrameFiles.entries(path).flatMap(sequence -> fileIn(sequence, Stream.of(IN_SEQUENCE)).stream()));
-        return Stream.concat(
-                        single, Stream.of("gt", "instances_txt", "data", "").map(name -> textsIn(path.resolve(name))))
-                .<Map<String, Path>>map(files -> files.filter(Files::isRegularFile)
-                        .collect(Collectors.toMap(
-                                DatasetFinder::sequenceName, file -> file, (one, other) -> one, TreeMap::new)))
-                .filter(found -> !found.isEmpty())
-                .findFirst()
-                .orElse(Map.of());
+        if (Files.isRegularFile(existing(path))) {
+            boolean other = Location.of(path).name().matches("(?is).*\\.json") || MaskFolder.isStack(path);
+            return other ? Map.of() : Map.of(sequenceName(path), path);
+        }
+        Map<String, Path> texts = new TreeMap<>();
+        Consumer<Path> add = file -> texts.putIfAbsent(sequenceName(file), file);
+        fileIn(path, IN_SEQUENCE).ifPresent(add);
+        if (texts.isEmpty()) {
+            FrameFiles.entries(path)
+                    .forEach(sequence -> fileIn(sequence, IN_SEQUENCE).ifPresent(add));
+        }
+        for (String folder : List.of("gt", "instances_txt", "data", "")) {
+            if (texts.isEmpty()) {
+                FrameFiles.entries(path.resolve(folder))
+                        .filter(DatasetFinder::isSequence)
+                        .forEach(add);
+            }
+        }
+        return texts;
     }
 
-    private static Stream<Path> textsIn(Path folder) {
-        return FrameFiles.entries(folder)
-                .filter(file -> Location.of(file)
-                        .name()
-                        .matches("(?is)(?!(labels|classes|readme|license|(man|res)_track)\\.txt$).*\\.txt"));
+    private static boolean isSequence(Path file) {
+        String texts = "(?is)(?!(labels|classes|readme|license|(man|res)_track)\\.txt$).*\\.txt";
+        return Location.of(file).name().matches(texts) && Files.isRegularFile(file);
     }
 
     private static String sequenceName(Path file) {
         Location place = Location.of(file);
-        return file.toAbsolutePath()
-                        .normalize()
-                        .toString()
-                        .toLowerCase(Locale.ROOT)
-                        .endsWith("/" + IN_SEQUENCE)
-                ? place.parent().parent().name()
-                : Location.stem(place.name());
+        boolean inSequence = IN_SEQUENCE.equalsIgnoreCase(place.parent().name() + "/" + place.name());
+        return inSequence ? place.parent().parent().name() : Location.stem(place.name());
     }
 
     /** Whether a file lies in a sequence with the seqinfo.ini that TrackEval asks for. */
     public static boolean hasSequenceInfo(Path file) {
         Path sequence = file.toAbsolutePath().resolveSibling("..").normalize();
-        return Files.isRegularFile(file)
-                && fileIn(sequence, Stream.of("seqinfo.ini")).isPresent();
+        return Files.isRegularFile(file) && fileIn(sequence, "seqinfo.ini").isPresent();
     }
 
     /** The class list beside a sequence's file, or above it in the folder that the user named; empty where there is none. */
     public static List<String> motClasses(Path file, Path root) {
-        Path beside = file.toAbsolutePath().normalize().resolveSibling("");
         Path top = root.toAbsolutePath().normalize();
-        return Stream.iterate(
-                        beside,
-                        folder -> folder != null && (folder.equals(beside) || folder.startsWith(top)),
-                        Path::getParent)
-                .flatMap(folder -> filesIn(folder, CLASS_LISTS.stream()))
-                .filter(list -> list.toFile().length() > 0)
-                .findFirst()
-                .map(list -> ClassFile.names(DiskFiles.FAST, list.toString()))
-                .orElse(List.of());
+        Path folder = file.toAbsolutePath().normalize().resolveSibling("");
+        do {
+            for (String name : CLASS_LISTS) {
+                Path list = FrameFiles.inAnyCase(folder.resolve(name));
+                if (Files.isRegularFile(list) && list.toFile().length() > 0) {
+                    return ClassFile.names(DiskFiles.FAST, list.toString());
+                }
+            }
+            folder = folder.getParent();
+        } while (folder != null && folder.startsWith(top));
+        return List.of();
     }
 
     private static Path existing(Path path) {
@@ -288,13 +287,10 @@ public final class DatasetFinder {
         return path;
     }
 
-    /** Those of some files that are there, in any case. */
-    private static Stream<Path> filesIn(Path folder, Stream<String> names) {
-        return names.map(folder::resolve).map(FrameFiles::inAnyCase).filter(Files::isRegularFile);
-    }
-
-    private static Optional<Path> fileIn(Path folder, Stream<String> names) {
-        return filesIn(folder, names).findFirst();
+    /** The first of some files that is there, in any case. */
+    private static Optional<Path> fileIn(Path folder, String... names) {
+        Stream<Path> files = Stream.of(names).map(folder::resolve).map(FrameFiles::inAnyCase);
+        return files.filter(Files::isRegularFile).findFirst();
     }
 
     private static Optional<Path> folderIn(Path folder, String... names) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to the complete frames. */
@@ -61,10 +62,6 @@ public final class DatasetPart implements LabelledDataset {
         return sources.containsKey(video.name()) ? sources.get(video.name()).complete() : List.of();
     }
 
-    private boolean keeps(LabelledVideo video, int frame) {
-        return !onlyComplete || FrameRanges.contain(complete(video), frame);
-    }
-
     @Override
     public List<VisFile.Category> categories() {
         return classes ? all.categories() : List.of(VisFile.FOREGROUND);
@@ -104,7 +101,8 @@ public final class DatasetPart implements LabelledDataset {
     @Override
     public int[] labelledFrames(LabelledVideo video) {
         IntStream labelled = coverage(video).frames().frames();
-        return labelled.filter(frame -> keeps(video, frame)).toArray();
+        return labelled.filter(frame -> !onlyComplete || FrameRanges.contain(complete(video), frame))
+                .toArray();
     }
 
     @Override
@@ -114,9 +112,10 @@ public final class DatasetPart implements LabelledDataset {
 
     @Override
     public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
+        IntPredicate complete = frame -> FrameRanges.contain(complete(video), frame);
         return () -> Streams.stream(all.eachTrack(originals.get(video.index())))
                 .map(track -> classes ? track : withoutClass(track))
-                .map(track -> onlyComplete ? track.only(frame -> keeps(video, frame)) : Optional.of(track))
+                .map(track -> onlyComplete ? track.only(complete) : Optional.of(track))
                 .flatMap(Optional::stream)
                 .iterator();
     }

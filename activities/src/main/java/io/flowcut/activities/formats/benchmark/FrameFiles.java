@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.benchmark;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.ErrorType;
@@ -12,9 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,13 +24,10 @@ import javax.imageio.stream.ImageInputStream;
 /** The images of a dataset: frames, and palette PNGs with their masks. */
 public final class FrameFiles {
     private static final long MAX_PIXELS = 1L << 26;
-    private static final Set<String> IMAGES = Set.of("jpg", "jpeg", "png", "bmp");
-    private static final Set<String> MASKS = Set.of("png");
-    private static final Set<String> TIFFS = Set.of("tif", "tiff");
+    private static final String TIFF = "tiff?";
 
     private FrameFiles() {}
 
-    /** Whether a file's ending is that of an image. */
     public static boolean isImage(String name) {
         return name.matches("(?i).+\\.(jpe?g|png|bmp|tiff?|webp)");
     }
@@ -42,9 +38,9 @@ public final class FrameFiles {
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds none
      */
     public static Map<String, Path> masks(Path folder) {
-        Map<String, Path> masks = of(folder, MASKS);
+        Map<String, Path> masks = of(folder, "png");
         if (masks.isEmpty()) {
-            of(folder, TIFFS).forEach((name, file) -> masks.put(CellTracking.frame(name), file));
+            of(folder, TIFF).forEach((name, file) -> masks.put(CellTracking.frame(name), file));
         }
         if (masks.isEmpty()) {
             throw badInput(folder, "no such folder, or no PNG in it");
@@ -58,17 +54,16 @@ public final class FrameFiles {
      * is taken, wherever the file system lists it.
      */
     public static Map<String, Path> of(Path folder) {
-        Map<String, Path> usual = of(folder, IMAGES);
-        return usual.isEmpty() ? of(folder, TIFFS) : usual;
+        Map<String, Path> usual = of(folder, "jpe?g|png|bmp");
+        return usual.isEmpty() ? of(folder, TIFF) : usual;
     }
 
-    private static Map<String, Path> of(Path folder, Set<String> endings) {
+    private static Map<String, Path> of(Path folder, String endings) {
         Map<String, Path> files = new TreeMap<>(new NaturalOrder());
         entries(folder).forEachOrdered(file -> {
             String name = file.getFileName().toString();
-            int dot = name.lastIndexOf('.');
-            if (dot > 0 && endings.contains(name.substring(dot + 1).toLowerCase(Locale.ROOT))) {
-                files.putIfAbsent(SpelledPath.composed(name.substring(0, dot)), file);
+            if (name.matches("(?is).+\\.(" + endings + ")")) {
+                files.putIfAbsent(SpelledPath.composed(Location.stem(name)), file);
             }
         });
         return files;
@@ -88,7 +83,7 @@ public final class FrameFiles {
 
     /** Finds the PNG of a frame in a folder, whatever the case of its ending. Where there is none, it gives the usual name. */
     public static Function<String, Path> maskOf(Path folder) {
-        Map<String, Path> masks = of(folder, MASKS);
+        Map<String, Path> masks = of(folder, "png");
         return frame -> masks.getOrDefault(frame, folder.resolve(frame + ".png"));
     }
 

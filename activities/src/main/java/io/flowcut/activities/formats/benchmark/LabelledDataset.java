@@ -33,8 +33,6 @@ public interface LabelledDataset {
     }
 
     /**
-     * An object of a video.
-     *
      * @param id its id or label, unique in the video
      * @param score how sure the label is; 1 for truth
      * @param masks its masks by frame, at most one a frame; may be empty
@@ -42,7 +40,7 @@ public interface LabelledDataset {
      */
     record LabelledTrack(long id, int category, double score, boolean crowd, List<TrackMask> masks, long parent) {
 
-        /** A single object. */
+        /** One that is no crowd and has no parent. */
         public LabelledTrack(long id, int category, double score, List<TrackMask> masks) {
             this(id, category, score, /* crowd= */ false, masks, 0);
         }
@@ -69,12 +67,11 @@ public interface LabelledDataset {
         return List.of(VisFile.FOREGROUND);
     }
 
-    /** The name of each category by its id. */
     default Map<Integer, String> categoryNames() {
         return categories().stream().collect(Collectors.toMap(VisFile.Category::id, VisFile.Category::name));
     }
 
-    /** The same, but empty where the dataset tells no kinds apart. */
+    /** Like {@link #categoryNames}, but empty where the dataset tells no kinds apart. */
     default Map<Integer, String> classNames() {
         return categories().equals(List.of(VisFile.FOREGROUND)) ? Map.of() : categoryNames();
     }
@@ -119,7 +116,6 @@ public interface LabelledDataset {
         eachTrack(video).forEach(consumer);
     }
 
-    /** The same objects as a list. */
     default List<LabelledTrack> tracks(LabelledVideo video) {
         return Lists.newArrayList(eachTrack(video));
     }

@@ -44,8 +44,7 @@ final class PngDataset implements LabelledDataset {
     /** The file of each frame by its name; for a page of a stack, the name that it would have. */
     private static Map<String, String> frames(Clip clip) {
         Map<String, String> frames = new LinkedHashMap<>();
-        clip.frames()
-                .forEach((name, file) -> frames.put(name, file.getFileName().toString()));
+        clip.frames().forEach((name, file) -> frames.put(name, Location.of(file).name()));
         if (frames.isEmpty()) {
             MaskFolder masks = new MaskFolder(clip.masks());
             for (String name : masks.names()) {

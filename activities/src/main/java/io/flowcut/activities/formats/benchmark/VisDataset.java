@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.json.RecentPage;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -97,29 +97,16 @@ final class VisDataset implements LabelledDataset {
 
     @Override
     public List<String> frameNames(LabelledVideo video) {
-        PartNames names = new PartNames(entries.get(video.index()));
-        IntFunction<String> numbered = frame -> video.name() + "/" + FrameSource.numbered(frame) + ".jpg";
-        return new ComputedList<>(video.frames(), names.current.isEmpty() ? numbered : names::get);
-    }
-
-    /** The names of the frames of a video, of which those of one part are in memory. */
-    private final class PartNames {
-        private final List<VisFile.Video> parts;
-        private List<String> current;
-        private int part;
-
-        PartNames(List<VisFile.Video> parts) {
-            this.parts = parts;
-            current = file.fileNames(parts.get(0));
+        List<VisFile.Video> parts = entries.get(video.index());
+        RecentPage<String> names = new RecentPage<>(file.fileNames(parts.get(0)), i -> file.fileNames(parts.get(i)));
+        if (names.get(0).isEmpty()) {
+            return new ComputedList<>(video.frames(), i -> video.name() + "/" + FrameSource.numbered(i) + ".jpg");
         }
-
-        synchronized String get(int frame) {
+        return new ComputedList<>(video.frames(), frame -> {
             int number = parts.get(0).firstFrame() + frame;
-            int before = part;
-            part = Bisection.count(parts.size(), i -> parts.get(i).firstFrame() <= number) - 1;
-            current = part == before ? current : file.fileNames(parts.get(part));
-            return current.get(number - parts.get(part).firstFrame());
-        }
+            int part = Bisection.count(parts.size(), i -> parts.get(i).firstFrame() <= number) - 1;
+            return names.get(part).get(number - parts.get(part).firstFrame());
+        });
     }
 
     @Override

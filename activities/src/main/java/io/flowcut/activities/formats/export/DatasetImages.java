@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.export;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
@@ -33,19 +34,20 @@ import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.imageio.IIOImage;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageWriteParam;
 import javax.imageio.ImageWriter;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
-import org.jspecify.annotations.Nullable;
 
 /** The frames of a dataset: images beside its labels or, of what {@code flowcut label} wrote, the videos that were labelled. */
 public final class DatasetImages {
@@ -58,7 +60,7 @@ public final class DatasetImages {
     private final Storage storage;
     private final Location folder;
     private final Map<String, SourceVideo> sources;
-    private @Nullable Map<String, VideoResult> recorded;
+    private final Supplier<Map<String, VideoResult>> recorded = Suppliers.memoize(this::readResults)::get;
 
     /** @param folder where the dataset lies */
     public DatasetImages(LabelledDataset dataset, Location folder, Storage storage) {
@@ -84,7 +86,7 @@ public final class DatasetImages {
      */
     FrameClock clock(LabelledVideo video, Optional<Double> rate) {
         FrameClock clock = source(video)
-                .flatMap(source -> Optional.ofNullable(recorded().get(video.name()))
+                .flatMap(source -> Optional.ofNullable(recorded.get().get(video.name()))
                         .map(VideoResult::info)
                         .filter(info -> info.digest().equals(source.digest()))
                         .or(() -> rate.isPresent() ? Optional.empty() : Optional.of(timed(source))))
@@ -93,21 +95,17 @@ public final class DatasetImages {
         return rate.map(clock::at).orElse(clock);
     }
 
-    private Map<String, VideoResult> recorded() {
-        if (recorded == null) {
-            Location file = folder.resolve(OutputNames.RUN);
-            try {
-                Optional<RunManifest> run =
-                        storage.files().read(file).flatMap(json -> RunManifest.read(file.toString(), json));
-                Outcomes outcomes = new Outcomes(storage.artifacts());
-                recorded =
-                        run.map(one -> outcomes.byId(one.references().get(0))).orElse(Map.of());
-            } catch (FlowCutException e) {
-                e.rethrowUnless(ErrorType.LOST_ARTIFACT);
-                recorded = Map.of();
-            }
+    private Map<String, VideoResult> readResults() {
+        Location file = folder.resolve(OutputNames.RUN);
+        try {
+            Optional<RunManifest> run =
+                    storage.files().read(file).flatMap(json -> RunManifest.read(file.toString(), json));
+            Outcomes outcomes = new Outcomes(storage.artifacts());
+            return run.map(one -> outcomes.byId(one.references().get(0))).orElse(Map.of());
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
+            return Map.of();
         }
-        return recorded;
     }
 
     private VideoInfo timed(SourceVideo source) {
@@ -126,6 +124,11 @@ public final class DatasetImages {
             implements AutoCloseable {
         BufferedImage read(int frame) {
             return reader.apply(frame);
+        }
+
+        /** Begins a video of these frames. */
+        Mp4Writer mp4(Path file, LabelledVideo video, double rate) {
+            return new Mp4Writer(file, video.width(), video.height(), rate, pixelAspect.getAsDouble());
         }
 
         @Override

@@ -44,9 +44,8 @@ final class DavisExport {
             tracks.sort(Comparator.comparingDouble(LabelledTrack::score).reversed());
             write(dataset, video, tracks, output);
             objects += tracks.size();
-            ObjectNode labels = meta.withObjectProperty("videos")
-                    .putObject(video.fileName())
-                    .putObject("objects");
+            ObjectNode entry = meta.withObjectProperty("videos").putObject(video.fileName());
+            ObjectNode labels = entry.putObject("objects");
             tracks.forEach(track ->
                     labels.putObject(String.valueOf(labels.size() + 1)).put("category", classes.get(track.category())));
         }

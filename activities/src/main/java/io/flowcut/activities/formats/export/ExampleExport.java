@@ -1,5 +1,6 @@
 package io.flowcut.activities.formats.export;
 
+import com.google.common.collect.Streams;
 import io.flowcut.activities.classes.CropFiles;
 import io.flowcut.activities.classes.ExampleFolder;
 import io.flowcut.activities.classes.TrackEmbeddings;
@@ -66,12 +67,10 @@ public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
         for (LabelledVideo video : dataset.videos()) {
             Set<Long> named = dataset.namedByPeople(video);
             if (!named.isEmpty()) {
-                List<View> views = new ArrayList<>();
-                dataset.tracks(video, track -> {
-                    if (named.contains(track.id())) {
-                        views(video, track).forEach(views::add);
-                    }
-                });
+                List<View> views = Streams.stream(dataset.eachTrack(video))
+                        .filter(track -> named.contains(track.id()))
+                        .flatMap(track -> views(video, track))
+                        .toList();
                 cut(views, (view, crop) -> found.accept(name(view), crop));
             }
         }

@@ -65,7 +65,6 @@ public record Export(
                 .normalize();
     }
 
-    /** Whether the target is a file with this ending. */
     boolean isFile(String ending) {
         return target.name().endsWith(ending);
     }

@@ -21,11 +21,9 @@ public enum ExportFormat {
     rle(Unit.TRACKS, export -> export.toJson(RleExport::write)),
     examples(Unit.TRACKS, ExampleExport::write);
 
-    /** What a format consists of. */
+    /** What a format consists of: tracks with all their masks, or the labelled frames with all their objects. */
     private enum Unit {
-        /** Tracks with all their masks. */
         TRACKS,
-        /** Frames with all their objects, which leaves out the frames that were not labelled. */
         FRAMES
     }
 

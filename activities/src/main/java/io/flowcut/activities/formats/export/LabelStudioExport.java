@@ -146,12 +146,7 @@ final class LabelStudioExport {
         try (WorkFolder work = new WorkFolder()) {
             Path mp4 = work.path().resolve("video.mp4");
             try (DatasetImages.Frames frames = images.open(video);
-                    Mp4Writer writer = new Mp4Writer(
-                            mp4,
-                            video.width(),
-                            video.height(),
-                            DatasetImages.PER_SECOND,
-                            frames.pixelAspect().getAsDouble())) {
+                    Mp4Writer writer = frames.mp4(mp4, video, DatasetImages.PER_SECOND)) {
                 for (int frame : dataset.labelledFrames(video)) {
                     BufferedImage image = seen.painted(frames.read(frame), frame);
                     writer.add(image);

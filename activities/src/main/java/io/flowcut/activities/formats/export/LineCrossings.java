@@ -25,8 +25,6 @@ final class LineCrossings {
     private boolean through;
 
     /**
-     * A line in one video.
-     *
      * @param directions the names of its crossings: to the right and to the left, or down and up
      * @param sign turns the side that the first of them leads to into the positive one
      */

@@ -31,14 +31,11 @@ public record TableOptions(Optional<Scale> scale, Optional<Double> frameRate, Li
     /** @throws FlowCutException of type Config that names the option, and what it allows */
     public static TableOptions of(
             Optional<String> scale, Optional<String> frameRate, List<String> zones, List<String> lines) {
+        String shapes = "NAME=X,Y,WIDTH,HEIGHT, NAME=X,Y,RADIUS or NAME=X1,Y1,X2,Y2,X3,Y3,...";
         return new TableOptions(
                 scale.map(TableOptions::scale),
                 frameRate.map(TableOptions::rate),
-                figures(
-                        "--zone",
-                        zones,
-                        n -> n == 3 || (n >= 4 && n % 2 == 0),
-                        "NAME=X,Y,WIDTH,HEIGHT, NAME=X,Y,RADIUS or NAME=X1,Y1,X2,Y2,X3,Y3,..."),
+                figures("--zone", zones, n -> n == 3 || (n >= 4 && n % 2 == 0), shapes),
                 figures("--line", lines, n -> n == 4, "NAME=X1,Y1,X2,Y2"));
     }
 

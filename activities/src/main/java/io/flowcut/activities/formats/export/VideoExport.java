@@ -32,12 +32,8 @@ final class VideoExport {
             double share =
                     labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
             try (DatasetImages.Frames frames = images.open(video);
-                    Mp4Writer writer = new Mp4Writer(
-                            mp4,
-                            video.width(),
-                            video.height(),
-                            share * frames.perSecond().getAsDouble(),
-                            frames.pixelAspect().getAsDouble())) {
+                    Mp4Writer writer =
+                            frames.mp4(mp4, video, share * frames.perSecond().getAsDouble())) {
                 for (int frame : labelled) {
                     writer.add(paint(frames.read(frame), seen.in(frame), classes));
                 }

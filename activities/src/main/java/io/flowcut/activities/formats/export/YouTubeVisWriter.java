@@ -112,8 +112,6 @@ public final class YouTubeVisWriter implements AutoCloseable {
     }
 
     /**
-     * Begins a file of labels.
-     *
      * @param out closed with this writer
      * @param labelledBy how the labels were made
      * @param namedBy the model that gave the tracks their classes, if one did
@@ -219,7 +217,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
      * Appends an object of a video that was written before.
      *
      * @param part the frames of the track that this video consists of
-     * @param checked whether a person checked it
+     * @param checked by a person
      */
     public void annotation(long videoId, FrameRange part, Track track, boolean checked) throws IOException {
         int category = Objects.requireNonNull(categoryIds.get(track.className()), track.className());

@@ -174,45 +174,31 @@ public record JsonFile(Path file) {
                 parser.skipChildren();
             }
         }
-        return new ArrayNode(
-                JSON.getNodeFactory(), size <= PAGE ? first : new ComputedList<>(size, new Pages(offsets, first)::get));
+        return new ArrayNode(JSON.getNodeFactory(), size <= PAGE ? first : paged(size, first, offsets));
     }
 
-    /** A long list, of which the page that was used last is in memory. */
-    private final class Pages {
-        private final List<Long> offsets;
-        private List<JsonNode> values;
-        private int page;
-
-        Pages(List<Long> offsets, List<JsonNode> first) {
-            this.offsets = offsets;
-            values = first;
-        }
-
-        synchronized JsonNode get(int index) {
-            if (index / PAGE != page) {
-                values = read(offsets.get(index / PAGE));
-                page = index / PAGE;
-            }
+    private List<JsonNode> paged(int size, List<JsonNode> first, List<Long> offsets) {
+        RecentPage<JsonNode> pages = new RecentPage<>(first, page -> page(offsets.get(page)));
+        return new ComputedList<>(size, index -> {
+            List<JsonNode> values = pages.get(index / PAGE);
             if (index % PAGE >= values.size()) {
                 throw badInput(file, "the file changed while it was read");
             }
             return values.get(index % PAGE);
-        }
+        });
+    }
 
-        private List<JsonNode> read(long offset) {
-            try (InputStream stream =
-                            new SequenceInputStream(new ByteArrayInputStream(new byte[] {'['}), from(offset));
-                    JsonParser parser = JSON.createParser(stream)) {
-                List<JsonNode> read = new ArrayList<>();
-                parser.nextToken();
-                while (read.size() < PAGE && parser.nextToken() != JsonToken.END_ARRAY) {
-                    read.add(value(parser));
-                }
-                return read;
-            } catch (IOException e) {
-                throw unreadable("", e);
+    private List<JsonNode> page(long offset) {
+        try (InputStream stream = new SequenceInputStream(new ByteArrayInputStream(new byte[] {'['}), from(offset));
+                JsonParser parser = JSON.createParser(stream)) {
+            List<JsonNode> read = new ArrayList<>();
+            parser.nextToken();
+            while (read.size() < PAGE && parser.nextToken() != JsonToken.END_ARRAY) {
+                read.add(value(parser));
             }
+            return read;
+        } catch (IOException e) {
+            throw unreadable("", e);
         }
     }
 

@@ -91,11 +91,9 @@ final class CocoLabels implements LabelReader {
         flagsByShape &= crowd == annotation.value().path("segmentation").isObject();
         // CVAT and Datumaro give every annotation attributes, and a crowd is in no track.
         writtenByTool |= crowd && (annotation.value().has("attributes") || identity(annotation) != null);
-        Optional<double[]> place = polygons(annotation)
-                .or(() -> box(annotation))
-                .or(() -> keypoints(annotation, 1))
-                .map(Shape::bounds);
-        place.ifPresent(bounds -> largest = Arrays.stream(bounds).map(Math::abs).reduce(largest, Math::max));
+        Optional<Shape> place = polygons(annotation).or(() -> box(annotation)).or(() -> keypoints(annotation, 1));
+        double[] bounds = place.map(Shape::bounds).orElse(new double[0]);
+        largest = Arrays.stream(bounds).map(Math::abs).reduce(largest, Math::max);
         keypoints(annotation, 1).map(Shape::bounds).ifPresent(tight -> {
             withKeypoints = true;
             boxesAroundKeypoints &= box(annotation)

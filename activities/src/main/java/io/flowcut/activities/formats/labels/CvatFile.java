@@ -46,13 +46,12 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
                 boolean uploaded = UPLOADED.contains(element.find("source").orElse(""));
                 tracks.add(new CvatTrack(element.text("label"), element.group(), uploaded, new TreeMap<>()));
                 meta.add(tracks.getLast(), element);
-            } else if (section.equals("track")
-                    && open.size() == 3
-                    && !tracks.getLast().add(element)) {
-                String shape = "a " + element.name() + " with the label \""
-                        + tracks.getLast().label() + "\"";
-                unread.putIfAbsent(
-                        tracks.size(), "line " + element.line() + ": " + shape + " covers no area, and is left out");
+            } else if (section.equals("track") && open.size() == 3) {
+                CvatTrack track = tracks.getLast();
+                if (!track.add(element)) {
+                    String shape = "line " + element.line() + ": a " + element.name() + " with the label \"";
+                    unread.putIfAbsent(tracks.size(), shape + track.label() + "\" covers no area, and is left out");
+                }
             }
         });
         List<CvatTask> tasks = meta.tasks();
@@ -71,21 +70,18 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
             boolean zipped = in.read() == 'P' && in.read() == 'K';
             in.reset();
             XMLStreamReader xml = XmlNode.factory().createXMLStreamReader(zipped ? annotations(file, in) : in);
+            CvatElement element = new CvatElement(file, xml);
             while (xml.hasNext()) {
                 switch (xml.next()) {
                     case XMLStreamConstants.START_ELEMENT -> {
                         open.add(xml.getLocalName());
                         text.setLength(0);
-                        if (isInMeta(open)) {
-                            meta.begin(open.get(open.size() - 2), xml.getLocalName());
-                        }
-                        visitor.accept(open, new CvatElement(file, xml));
+                        meta.begin(open);
+                        visitor.accept(open, element);
                     }
                     case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(xml.getText());
                     case XMLStreamConstants.END_ELEMENT -> {
-                        if (isInMeta(open)) {
-                            meta.end(open.get(open.size() - 2), text.toString(), new CvatElement(file, xml));
-                        }
+                        meta.end(open, text.toString(), element);
                         open.remove(open.size() - 1);
                     }
                     default -> {}
@@ -97,10 +93,6 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
         } catch (IOException e) {
             throw badInput(file, "cannot be read: " + e.getMessage());
         }
-    }
-
-    private static boolean isInMeta(List<String> open) {
-        return open.size() > 2 && open.get(1).equals("meta");
     }
 
     private static InputStream annotations(Path file, InputStream in) throws IOException {

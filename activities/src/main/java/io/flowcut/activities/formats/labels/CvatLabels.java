@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,10 @@ final class CvatLabels implements LabelReader {
     private final boolean hasTracks;
 
     /** Of the track or the image that is being read. */
-    private Shapes shapes = element -> {};
+    private Consumer<CvatElement> shapes = element -> {};
+
+    /** The objects of an image that may have further parts, by their group and label. */
+    private final Map<List<?>, Label> grouped = new LinkedHashMap<>();
 
     CvatLabels(LabelFile file) {
         this.file = file;
@@ -68,58 +72,35 @@ final class CvatLabels implements LabelReader {
         shapes = element -> {};
         CvatFile.walk(file.path(), new CvatMeta(), (open, element) -> {
             if (open.size() == 2) {
-                shapes.end();
+                endImage(sink);
                 shapes = switch (element.name()) {
                     case "track" -> new TrackShapes(element, sink);
-                    case "image" -> new ImageShapes(element, sink);
+                    case "image" -> imageShapes(element, sink);
                     default -> other -> {};
                 };
             } else if (open.size() == 3) {
                 shapes.accept(element);
             }
         });
-        shapes.end();
+        endImage(sink);
     }
 
-    /** Takes the shapes of one track or one image. */
-    private interface Shapes {
-        void accept(CvatElement element);
-
-        default void end() {}
+    private Consumer<CvatElement> imageShapes(CvatElement of, LabelSink sink) {
+        Label.Image image = Label.Image.named(of.text("name"), of.whole("width"), of.whole("height"));
+        sink.accept(file, Label.of(image));
+        return element -> shape(element, image, sink).ifPresent(shape -> {
+            Label label = new Label(image, null, category(element), shape);
+            if (element.group() > 0) {
+                grouped.merge(List.of(element.group(), element.find("label")), label, Label::with);
+            } else {
+                sink.accept(file, label);
+            }
+        });
     }
 
-    private final class ImageShapes implements Shapes {
-        private final Label.Image image;
-        private final LabelSink sink;
-        private final Map<List<?>, Label> grouped = new LinkedHashMap<>();
-
-        ImageShapes(CvatElement of, LabelSink sink) {
-            this.sink = sink;
-            image = Label.Image.named(of.text("name"), of.whole("width"), of.whole("height"));
-            sink.accept(file, Label.of(image));
-        }
-
-        @Override
-        public void accept(CvatElement element) {
-            shape(element, image, sink).ifPresent(shape -> {
-                Label label = new Label(image, null, category(element), shape);
-                if (element.group() > 0) {
-                    List<?> group = List.of(element.group(), element.find("label"));
-                    grouped.merge(
-                            group,
-                            label,
-                            (one, other) -> new Label(
-                                    image, null, one.category(), one.shape().with(shape)));
-                } else {
-                    sink.accept(file, label);
-                }
-            });
-        }
-
-        @Override
-        public void end() {
-            grouped.values().forEach(label -> sink.accept(file, label));
-        }
+    private void endImage(LabelSink sink) {
+        grouped.values().forEach(label -> sink.accept(file, label));
+        grouped.clear();
     }
 
     private static boolean isClass(String label) {
@@ -130,7 +111,7 @@ final class CvatLabels implements LabelReader {
         return element.find("label").filter(CvatLabels::isClass).orElse(null);
     }
 
-    private final class TrackShapes implements Shapes {
+    private final class TrackShapes implements Consumer<CvatElement> {
         private final Label.Image video;
         private final long identity;
         private final @Nullable String category;

@@ -60,15 +60,21 @@ final class CvatMeta {
     private final List<Draft> drafts = new ArrayList<>();
     private final List<String> labels = new ArrayList<>();
 
-    /** Takes an element that begins. */
-    void begin(String parent, String name) {
-        if (TASKS.contains(name) && (parent.equals("meta") || parent.equals("tasks"))) {
+    /** Takes an element that begins, by the names of those that are open. */
+    void begin(List<String> open) {
+        if (TASKS.contains(open.get(open.size() - 1)) && parent(open).matches("meta|tasks")) {
             drafts.add(new Draft());
         }
     }
 
+    /** Of the last element that is open; empty unless that lies in the section meta. */
+    private static String parent(List<String> open) {
+        return open.size() > 2 && open.get(1).equals("meta") ? open.get(open.size() - 2) : "";
+    }
+
     /** Takes the text of an element that ends. The name of the file and the size of a frame may stand behind their task. */
-    void end(String parent, String text, CvatElement element) {
+    void end(List<String> open, String text, CvatElement element) {
+        String parent = parent(open);
         if (parent.equals("label") && element.name().equals("name")) {
             labels.add(text);
         } else if (parent.equals("label") && element.name().equals("parent") && !labels.isEmpty()) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -99,12 +100,11 @@ final class FetchedFiles implements AutoCloseable {
 
     /** In Latin-1 every byte is one character, so all others stay as they are. */
     private static byte[] withoutImage(byte[] content) {
-        return content.length == 0 || content[0] != '{'
-                ? content
-                : EMBEDDED_IMAGE
-                        .matcher(new String(content, StandardCharsets.ISO_8859_1))
-                        .replaceFirst("\"imageData\": null")
-                        .getBytes(StandardCharsets.ISO_8859_1);
+        if (content.length == 0 || content[0] != '{') {
+            return content;
+        }
+        Matcher image = EMBEDDED_IMAGE.matcher(new String(content, StandardCharsets.ISO_8859_1));
+        return image.replaceFirst("\"imageData\": null").getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static FlowCutException gone(Entry file) {

@@ -20,6 +20,11 @@ public record Label(
         return new Label(image, null, null, Shape.of(Shape.Kind.NONE));
     }
 
+    /** One object of two parts. */
+    Label with(Label other) {
+        return new Label(image, identity, category, shape.with(other.shape));
+    }
+
     /**
      * An image as its labels name it.
      *

@@ -26,12 +26,8 @@ public record LabelFile(FileSystem.Entry entry, String name, boolean zipped, Ope
     }
 
     static LabelFile onDisk(Path file, String name, long size) {
-        return new LabelFile(
-                entry(Location.of(file), size),
-                name,
-                /* zipped= */ false,
-                () -> Files.newInputStream(file),
-                () -> file);
+        FileSystem.Entry entry = entry(Location.of(file), size);
+        return new LabelFile(entry, name, /* zipped= */ false, () -> Files.newInputStream(file), () -> file);
     }
 
     static FileSystem.Entry entry(Location location, long size) {

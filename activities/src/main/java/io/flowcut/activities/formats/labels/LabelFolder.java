@@ -214,7 +214,6 @@ public final class LabelFolder implements AutoCloseable {
                         && walked.stream().anyMatch(above -> key.startsWith(key(above) + "/")));
     }
 
-    /** A failure that names the user's files in place of their copies. */
     FlowCutException ofOriginals(FlowCutException failure) {
         return fetched.ofOriginals(failure);
     }

@@ -178,7 +178,8 @@ final class LabelFormats {
         String root = XmlNode.rootName(file);
         switch (root) {
             case "annotations" -> add(LabelFormat.CVAT, file);
-            case "annotation" -> add(LabelMeXml.fits(XmlNode.read(file)) ? LabelFormat.LABELME : LabelFormat.VOC, file);
+            case "annotation" ->
+                add(LabelMePage.isRoot(XmlNode.read(file)) ? LabelFormat.LABELME : LabelFormat.VOC, file);
             default -> foreign.add("XML that begins with <" + root + ">");
         }
     }

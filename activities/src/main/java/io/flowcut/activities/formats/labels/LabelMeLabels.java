@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.labels.LabelMePage.Part;
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * LabelMe: a JSON file for each image, or an XML file of the older web tool. Shapes with one label and one group are parts of one object.
@@ -25,20 +25,6 @@ final class LabelMeLabels implements LabelReader {
     private final LabelFolder folder;
     private final ReadOptions options;
     private final boolean identities;
-
-    /**
-     * The shapes of one image.
-     *
-     * @param path that of the image from the file's folder; may be empty
-     * @param unread the kinds of the shapes that cover no area
-     */
-    record Page(String path, int width, int height, List<Part> parts, List<String> unread) {}
-
-    record Part(String label, @Nullable Long group, Shape shape) {
-        Part with(Part other) {
-            return new Part(label.equals(other.label) ? label : "", group, shape.with(other.shape));
-        }
-    }
 
     LabelMeLabels(List<LabelFile> files, LabelFolder folder, ReadOptions options, StepProgress progress) {
         this.files = files;
@@ -70,12 +56,12 @@ final class LabelMeLabels implements LabelReader {
         return !part.label().equals(IGNORE) && !part.label().equals(BACKGROUND);
     }
 
-    private Page page(LabelFile file) {
-        return isXml(file) ? LabelMeXml.read(file, folder) : LabelMeJson.read(file);
+    private LabelMePage page(LabelFile file) {
+        return isXml(file) ? LabelMePage.ofXml(file, folder) : LabelMePage.ofJson(file);
     }
 
     /** Joins the parts of each object. Points in the group of an area are its keypoints, and add nothing to it. */
-    private static List<Part> objects(Page page) {
+    private static List<Part> objects(LabelMePage page) {
         Set<Long> areas = page.parts().stream()
                 .filter(part -> part.group() != null && part.shape().kind() != Shape.Kind.POINTS)
                 .map(Part::group)
@@ -101,7 +87,7 @@ final class LabelMeLabels implements LabelReader {
     @Override
     public void read(LabelSink sink) {
         for (LabelFile labels : files) {
-            Page page = page(labels);
+            LabelMePage page = page(labels);
             LabelFile file = elsewhere(labels, page.path()).orElse(labels);
             Label.Image image = Label.Image.named(file.name(), page.width(), page.height());
             sink.accept(file, Label.of(image));

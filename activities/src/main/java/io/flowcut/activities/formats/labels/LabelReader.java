@@ -9,6 +9,14 @@ import java.util.OptionalInt;
  * it is made. What is malformed throws a {@link FlowCutException} of type BadInput that names the file and the place.
  */
 interface LabelReader {
+    /** Takes labels as they are read. */
+    interface LabelSink {
+        /** @param file has the label, or stands for its image */
+        void accept(LabelFile file, Label label);
+
+        /** Is told of each shape that becomes no object. The reason is a noun in the plural, such as "crowds". */
+        default void leaveOut(String reason) {}
+    }
 
     /** What it has decided, as clauses, of which empty ones are left out. Where another reading is possible, a clause names the option for that. */
     default List<String> variant() {

@@ -3,38 +3,34 @@ package io.flowcut.activities.formats.labels;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.labels.LabelReader.LabelSink;
+import io.flowcut.activities.formats.labels.LabelSummary.Counter;
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-/** The labels that a user has named, in any of the {@linkplain LabelFormat formats}: the one way to read other tools' files. */
-public final class LabelSet {
-    private final LabelFolder folder;
-    private final ReadOptions options;
-    private final StepProgress progress;
-    private final LabelFormat format;
-    private final List<LabelReader> readers;
-    private final LabelImages images;
-    private final LabelSummary.Counter counter = new LabelSummary.Counter();
-
-    private LabelSet(LabelFolder folder, ReadOptions options, Predicate<Location> isVideo, StepProgress progress) {
-        this.folder = folder;
-        this.options = options;
-        this.progress = progress;
-        LabelFormats formats = new LabelFormats(folder, options, isVideo, progress);
-        format = formats.choose();
-        readers = formats.readers(format);
-        images = new LabelImages(folder);
-    }
-
+/**
+ * The labels that a user has named, in any of the {@linkplain LabelFormat formats}: the one way to read other tools' files.
+ *
+ * @param counter the caller counts the labels that it uses, and those that it leaves out
+ */
+public record LabelSet(
+        LabelFolder folder,
+        ReadOptions options,
+        StepProgress progress,
+        LabelFormat format,
+        List<LabelReader> readers,
+        LabelImages images,
+        Counter counter) {
     /**
      * Opens labels for as long as some work with them takes.
      *
@@ -50,19 +46,20 @@ public final class LabelSet {
             Function<LabelSet, T> work) {
         try (LabelFolder folder = new LabelFolder(storage, labels, progress)) {
             try {
-                return work.apply(new LabelSet(folder, options, isVideo, progress));
+                LabelFormats formats = new LabelFormats(folder, options, isVideo, progress);
+                LabelFormat format = formats.choose();
+                return work.apply(new LabelSet(
+                        folder,
+                        options,
+                        progress,
+                        format,
+                        formats.readers(format),
+                        new LabelImages(folder),
+                        new Counter()));
             } catch (FlowCutException e) {
                 throw folder.ofOriginals(e);
             }
         }
-    }
-
-    public LabelFolder folder() {
-        return folder;
-    }
-
-    public LabelFormat format() {
-        return format;
     }
 
     /** The classes that the labels list, in their order; empty where they have no list. */
@@ -113,7 +110,7 @@ public final class LabelSet {
 
     /** The image that a label was drawn on; empty where it does not lie near the label's file. */
     public Optional<LabelFile> image(LabelFile file, Label.Image image) {
-        return switch (format()) {
+        return switch (format) {
             case YOLO, LABELME, VOC -> images.namedLike(file);
             case COCO, YTVIS, CVAT -> image.frame() < 0 ? images.namedIn(file, image.name()) : Optional.empty();
             case MOT, PNG, TIFF -> Optional.empty();
@@ -125,18 +122,12 @@ public final class LabelSet {
         return options.has(Variant.NO_IDENTITIES) ? Map.of() : readers.get(0).parents(file);
     }
 
-    /** The caller counts the labels that it uses, and those that it leaves out. */
-    public LabelSummary.Counter counter() {
-        return counter;
-    }
-
     /** @param decisions what the caller has decided, as clauses */
     public LabelSummary summary(Collection<String> decisions) {
-        List<String> clauses = Stream.concat(
-                        readers.stream().flatMap(reader -> reader.variant().stream()), decisions.stream())
-                .filter(clause -> !clause.isEmpty())
-                .distinct()
-                .toList();
-        return counter.summary(folder.root().toString(), format.title(), clauses);
+        Set<String> clauses = new LinkedHashSet<>();
+        readers.forEach(reader -> clauses.addAll(reader.variant()));
+        clauses.addAll(decisions);
+        clauses.remove("");
+        return counter.summary(folder.root().toString(), format.title(), List.copyOf(clauses));
     }
 }

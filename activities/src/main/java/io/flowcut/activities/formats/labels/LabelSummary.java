@@ -88,7 +88,7 @@ public record LabelSummary(
             }
         }
 
-        /** @param reason as for {@link LabelSink#leaveOut} */
+        /** @param reason as for {@link LabelReader.LabelSink#leaveOut} */
         public void leaveOut(String reason, long count) {
             if (count > 0) {
                 leftOut.merge(reason, count, Long::sum);

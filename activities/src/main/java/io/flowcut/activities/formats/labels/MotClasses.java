@@ -1,6 +1,7 @@
 package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,18 +21,6 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
     /** The lists of CVAT and FlowCut, whose text counts classes from 1. Those of detectors count from 0. */
     private static final Set<String> FROM_ONE = Set.of("labels.txt", "classes.names");
 
-    static MotClasses ofList(List<String> names, int first, String clause) {
-        return new MotClasses(names, first, /* listed= */ true, clause);
-    }
-
-    private static MotClasses unlisted(List<String> names, int first, String clause) {
-        return new MotClasses(names, first, /* listed= */ false, clause);
-    }
-
-    private static List<String> usual(MotColumns layout) {
-        return layout.hasMasks() ? MotLabels.MOTS_CLASSES : MotLabels.CLASSES;
-    }
-
     /**
      * @param file one of the labels
      * @param benchmark whether the labels are known to be MOTChallenge's
@@ -42,30 +31,32 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
         SortedSet<Integer> used = layout.classNumbers();
         boolean chosen = options.has(Variant.MOTCHALLENGE);
         if (used.isEmpty()) {
-            return list.map(one -> ofList(one.names(), 1, "no classes")).orElse(unlisted(List.of(), 1, ""));
+            List<String> names = list.map(LabelClasses::names).orElse(List.of());
+            return new MotClasses(names, 1, /* listed= */ list.isPresent(), list.isPresent() ? "no classes" : "");
         }
         if (list.isPresent() && !chosen) {
             int first = given(options).orElseGet(() -> first(layout, file, list.get(), options));
-            return ofList(list.get().names(), first, "classes of " + list.get().fileName() + ", from " + first);
+            String clause = "classes of " + list.get().fileName() + ", from " + first;
+            return new MotClasses(list.get().names(), first, /* listed= */ true, clause);
         }
         List<String> wanted = options.classes();
         // One name for one number needs no count.
         int first = given(options)
                 .orElse(used.first() == 0 ? 0 : used.size() == 1 && wanted.size() == 1 ? used.first() : 1);
-        List<String> usual = usual(layout).stream()
-                .map(name -> name.equals("pedestrian") && wanted.contains("person") ? "person" : name)
-                .toList();
+        List<String> usual = new ArrayList<>(layout.hasMasks() ? MotLabels.MOTS_CLASSES : MotLabels.CLASSES);
+        usual.replaceAll(name -> name.equals("pedestrian") && wanted.contains("person") ? "person" : name);
         boolean known = used.first() > 0 && used.last() <= usual.size() && usual.containsAll(wanted);
         boolean covered = used.last() < first + wanted.size();
         if (chosen || (known && (benchmark || layout.hasMasks() || !(wanted.isEmpty() || covered)))) {
-            return unlisted(usual, 1, "classes of " + (layout.hasMasks() ? "MOTS" : "MOTChallenge"));
+            return new MotClasses(
+                    usual, 1, /* listed= */ false, "classes of " + (layout.hasMasks() ? "MOTS" : "MOTChallenge"));
         }
         if (!wanted.isEmpty()) {
-            return ofList(wanted, first, "classes of --classes, from " + first);
+            return new MotClasses(wanted, first, /* listed= */ true, "classes of --classes, from " + first);
         }
         String clause = "no class list, which --classes or " + options.choosing(Variant.MOTCHALLENGE) + " gives";
         // Most tools write the same number for all objects.
-        return unlisted(List.of(), used.size() == 1 ? Integer.MAX_VALUE : 0, clause);
+        return new MotClasses(List.of(), used.size() == 1 ? Integer.MAX_VALUE : 0, /* listed= */ false, clause);
     }
 
     private static Optional<Integer> given(ReadOptions options) {

@@ -83,10 +83,8 @@ final class MotColumns {
     }
 
     private static boolean isWhole(NumberRow row, int column, int most) {
-        return NumberRow.isNumber(row.cells().get(column))
-                && row.number(column) % 1 == 0
-                && row.number(column) >= -1
-                && row.number(column) <= most;
+        double number = NumberRow.isNumber(row.cells().get(column)) ? row.number(column) : Double.NaN;
+        return number % 1 == 0 && number >= -1 && number <= most;
     }
 
     boolean hasMasks() {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
@@ -42,10 +43,12 @@ public record MotLabels(
     /** The classes of MOTS, from 1. */
     public static final List<String> MOTS_CLASSES = List.of("car", "pedestrian");
 
+    private static final int MOST_CLASSES = 2000;
+    private static final String INFO = "../../seqinfo.ini";
     private static final Pattern BENCHMARK = Pattern.compile("\\bMOTS?\\d\\d-\\d\\d");
 
     static MotLabels of(List<LabelFile> files, LabelFolder folder, ReadOptions options, StepProgress progress) {
-        Function<LabelFile, String> info = file -> folder.find(LabelImages.follow(file.location(), "../../seqinfo.ini"))
+        Function<LabelFile, String> info = file -> folder.find(LabelImages.follow(file.location(), INFO))
                 .map(LabelFile::text)
                 .orElse("");
         Optional<LabelClasses> list = LabelClasses.find(folder);
@@ -58,26 +61,18 @@ public record MotLabels(
         return new MotLabels(files, info, layout, MotClasses.decide(layout, file, list, benchmark, options));
     }
 
-    /**
-     * Reads the files of a benchmark or a tracker together.
-     *
-     * @param paths by the names that the images of their labels get
-     * @param classes what the numbers from 1 stand for
-     */
-    public static void read(Map<String, Path> paths, List<String> classes, Consumer<Label> labels) {
+    /** Reads the files of a benchmark or a tracker together. Images are named by the keys of their paths, and classes by their numbers. */
+    public static void read(Map<String, Path> paths, Consumer<Label> labels) {
         List<LabelFile> files = new ArrayList<>();
         paths.forEach((name, path) ->
                 files.add(LabelFile.onDisk(path, name, path.toFile().length())));
         Function<LabelFile, String> info = file -> {
-            Path path = file.path()
-                    .toAbsolutePath()
-                    .resolveSibling("../seqinfo.ini")
-                    .normalize();
-            return Files.isRegularFile(path)
-                    ? LabelFile.onDisk(path, "", path.toFile().length()).text()
-                    : "";
+            Path path = LabelImages.follow(file.location(), INFO).path().orElseThrow();
+            long size = path.toFile().length();
+            return Files.isRegularFile(path) ? LabelFile.onDisk(path, "", size).text() : "";
         };
-        new MotLabels(files, info, new MotColumns(files, any -> {}), MotClasses.ofList(classes, 1, ""))
+        List<String> classes = new ComputedList<>(MOST_CLASSES, i -> Integer.toString(i + 1));
+        new MotLabels(files, info, new MotColumns(files, any -> {}), new MotClasses(classes, 1, /* listed= */ true, ""))
                 .read((file, label) -> labels.accept(label));
     }
 

@@ -113,13 +113,13 @@ final class VocLabels implements LabelReader {
     }
 
     private static @Nullable Long identity(XmlNode object) {
-        return object.find("attributes").stream()
-                .flatMap(attributes -> attributes.all("attribute").stream())
-                .filter(one ->
-                        one.text("name").equals("track_id") && one.text("value").matches("\\d{1,18}"))
-                .map(one -> Long.valueOf(one.text("value")))
-                .findFirst()
-                .orElse(null);
+        for (XmlNode one :
+                object.find("attributes").map(all -> all.all("attribute")).orElse(List.of())) {
+            if (one.text("name").equals("track_id") && one.text("value").matches("\\d{1,18}")) {
+                return Long.valueOf(one.text("value"));
+            }
+        }
+        return null;
     }
 
     private Shape shape(XmlNode object) {

@@ -46,7 +46,7 @@ public final class VisFile {
      *
      * @param offset bytes of the file before it
      * @param name folder of its frames; its id where the frames have none
-     * @param length number of frames
+     * @param length in frames
      * @param firstFrame above 0 where this goes on with a long video that is in parts: the frames that the parts before it have
      */
     public record Video(

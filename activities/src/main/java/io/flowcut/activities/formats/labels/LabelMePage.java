@@ -2,26 +2,42 @@ package io.flowcut.activities.formats.labels;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.activities.formats.json.JsonPlace;
-import io.flowcut.activities.formats.labels.LabelMeLabels.Page;
-import io.flowcut.activities.formats.labels.LabelMeLabels.Part;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Parses the JSON file of one image, as LabelMe, X-AnyLabeling and supervision write it. */
-final class LabelMeJson {
-    private LabelMeJson() {}
+/**
+ * The shapes that a file of LabelMe has for one image.
+ *
+ * @param path that of the image from the file's folder; may be empty
+ * @param unread the kinds of the shapes that cover no area
+ */
+record LabelMePage(String path, int width, int height, List<Part> parts, List<String> unread) {
+    private static final Pattern TRACK = Pattern.compile("\\btrack_id=(\\d{1,18})\\b");
 
-    static Page read(LabelFile file) {
+    record Part(String label, @Nullable Long group, Shape shape) {
+        Part with(Part other) {
+            return new Part(label.equals(other.label) ? label : "", group, shape.with(other.shape));
+        }
+    }
+
+    /** As LabelMe, X-AnyLabeling and supervision write it. */
+    static LabelMePage ofJson(LabelFile file) {
         JsonPlace root;
         try (JsonParser parser = JsonFile.parser(new ByteArrayInputStream(file.bytes()))) {
             root = new JsonPlace(file.toString(), "", parser.readValueAsTree());
@@ -40,7 +56,7 @@ final class LabelMeJson {
             Optional<Shape> read = shape(shape, width, height);
             read.ifPresentOrElse(area -> parts.add(new Part(label, number, area)), () -> unread.add(reason));
         }
-        return new Page(root.value().path("imagePath").asText(""), width, height, parts, unread);
+        return new LabelMePage(root.value().path("imagePath").asText(""), width, height, parts, unread);
     }
 
     private static String kind(JsonPlace shape) {
@@ -53,9 +69,8 @@ final class LabelMeJson {
     }
 
     private static Optional<Shape> shape(JsonPlace shape, int width, int height) {
-        double[] points = shape.get("points").elements().stream()
-                .flatMapToDouble(LabelMeJson::point)
-                .toArray();
+        List<JsonPlace> places = shape.get("points").elements();
+        double[] points = places.stream().flatMapToDouble(LabelMePage::point).toArray();
         String kind = kind(shape);
         if (points.length < (kind.startsWith("point") ? 2 : 4)) {
             return Optional.empty();
@@ -98,5 +113,52 @@ final class LabelMeJson {
         }
         return Shape.of(PngLabels.foreground(
                 png.source() + ": " + png.path(), content, left, top, new FrameSize(width, height)));
+    }
+
+    /** Whether XML is LabelMe's. That of Pascal VOC has a root of the same name. */
+    static boolean isRoot(XmlNode root) {
+        return root.find("imagesize").isPresent()
+                || !root.all("object", "deleted").isEmpty();
+    }
+
+    /** As LabelMe's web tool, CVAT and Datumaro write it. An object's track_id stands for its group. */
+    static LabelMePage ofXml(LabelFile file, LabelFolder folder) {
+        XmlNode root = XmlNode.read(file);
+        List<Part> parts = new ArrayList<>();
+        List<String> unread = new ArrayList<>();
+        for (XmlNode object : root.all("object")) {
+            if (object.text("deleted").equals("1")) {
+                continue;
+            }
+            Matcher track = TRACK.matcher(object.text("attributes"));
+            Long identity = track.find() ? Long.valueOf(track.group(1)) : null;
+            object.find("segm")
+                    .map(segment -> mask(segment, folder))
+                    .or(() -> object.find("polygon").flatMap(LabelMePage::polygon))
+                    .ifPresentOrElse(
+                            shape -> parts.add(new Part(object.text("name"), identity, shape)),
+                            () -> unread.add(Shape.NO_AREA));
+        }
+        return new LabelMePage("", root.side("imagesize", "ncols"), root.side("imagesize", "nrows"), parts, unread);
+    }
+
+    private static Optional<Shape> polygon(XmlNode polygon) {
+        DoubleStream.Builder corners = DoubleStream.builder();
+        for (XmlNode point : polygon.all("pt")) {
+            corners.add(point.get("x").number()).add(point.get("y").number());
+        }
+        return Shape.ofUsable(Stream.of(corners.build().toArray()));
+    }
+
+    /** Its image lies in Masks where the XML file lies in Annotations, or beside the file. */
+    private static Shape mask(XmlNode segment, LabelFolder folder) {
+        Location here = segment.file().location().parent();
+        String name = segment.text("mask");
+        LabelFile png = Stream.of("", "Masks", "../Masks", "../../Masks/" + here.name())
+                .map(path -> folder.in(LabelImages.follow(here, path)).get(name))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow(() -> segment.broken("the mask " + FlowCutException.oneLine(name) + " is missing"));
+        return Shape.of(PngLabels.foreground(png.toString(), png.bytes(), 0, 0, null));
     }
 }
