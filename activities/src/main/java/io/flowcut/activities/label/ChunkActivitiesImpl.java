@@ -39,10 +39,18 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
         Plan plan = chunk.config().plan();
         VideoWork work = VideoWork.of(video, chunk.config(), networks);
         VideoKeys keys = work.keys();
+        String queue = TaskQueues.scratch(host.scratch().id());
+        if (!keys.hasFlow()) {
+            return new FlowDone(StepStats.timed(Step.FLOW.label(), 0), queue, Optional.empty());
+        }
         StepKey flow = keys.flow(frames);
         FramePairing pairing = FramePairing.of(video, chunk.config());
-        Supplier<FlowStep> estimating = () ->
-                new FlowStep(video, frames, pairing, host.videos().apply(video), () -> networks.flow(work.flow()));
+        Supplier<FlowStep> estimating = () -> new FlowStep(
+                video,
+                frames,
+                pairing,
+                host.videos().apply(video),
+                () -> networks.flow(work.plan().flow()));
         Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
         Optional<ObjectnessNetwork> objectness =
                 plan.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
@@ -53,7 +61,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
         StepStats tokens = host.runner().run(keys.tokens(frames), frames, describing, host.store(), progress);
         return new FlowDone(
                 stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(work.flowModels()),
-                TaskQueues.scratch(host.scratch().id()),
+                queue,
                 Optional.of(tokens));
     }
 

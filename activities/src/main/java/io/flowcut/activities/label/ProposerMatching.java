@@ -77,7 +77,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         // The masks of chunks are among what is kept of these.
         List<VideoMatching.Chunk> windows = segmenter.storesChunks() ? List.of() : masks;
         VideoMatching.Sources sources = new VideoMatching.Sources(
-                keys.config().plan().needsFlow()
+                keys.hasFlow()
                         ? ComputedList.of(
                                 keys.chunks(), chunk -> new VideoMatching.Chunk(chunk, keys.coarseFlow(chunk)))
                         : List.of(),

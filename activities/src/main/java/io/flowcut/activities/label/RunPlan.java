@@ -28,9 +28,22 @@ public record RunPlan(PipelineConfig config, List<Proposer> proposers) {
 
     FlowConfig flow() {
         FlowConfig flow = config.flow();
-        return flow.byNetwork() || proposers.stream().anyMatch(Proposer::needsFineFlow)
+        return flow.byNetwork() || proposers.stream().anyMatch(proposer -> proposer.flow() == Proposer.Flow.FINE)
                 ? flow
                 : new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), COARSE_FLOW_SIDE));
+    }
+
+    /** Workflows cannot tell this from the settings, so they ask for flow all the same. A network for flow is used where one is named. */
+    boolean skipsFlow() {
+        return config.plan().needsFlow()
+                && !config.flow().byNetwork()
+                && proposers.stream().allMatch(proposer -> proposer.flow() == Proposer.Flow.NONE);
+    }
+
+    List<Step> stepsWithWork() {
+        List<Step> steps = new ArrayList<>(config.plan().steps());
+        steps.removeAll(skipsFlow() ? List.of(Step.FLOW, Step.TOKENS) : List.of());
+        return steps;
     }
 
     public Stream<Segmenter> segmenters() {
@@ -43,7 +56,7 @@ public record RunPlan(PipelineConfig config, List<Proposer> proposers) {
     /** The steps of the plan, and the other stages of the proposers after the step that announces them. */
     public List<Planned> steps() {
         List<Planned> all = new ArrayList<>();
-        for (Step step : config.plan().steps()) {
+        for (Step step : stepsWithWork()) {
             all.add(new Planned(step.label(), config.plan().queue(step), settings(step)));
             proposers.stream()
                     .flatMap(proposer -> proposer.stages().stream())

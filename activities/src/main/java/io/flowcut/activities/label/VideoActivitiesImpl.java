@@ -97,7 +97,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
         VideoWork work = VideoWork.of(video.video().view(), video.config(), networks);
         VideoKeys keys = work.keys();
         Shots shots = new Shots(store, keys);
-        StepStats stats = shots.find(progress);
+        StepStats stats = shots.find(host.videos(), progress);
         if (work.stages().stream().anyMatch(stage -> stage.is(Step.OBJECTS))) {
             stats = work.run(Step.OBJECTS.label(), keys.wholeVideo(), host, progress)
                     .plus(StepStats.timed(stats.step(), stats.seconds()));

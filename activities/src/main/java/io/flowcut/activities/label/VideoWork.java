@@ -10,7 +10,6 @@ import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
-import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
@@ -26,10 +25,9 @@ import java.util.stream.Stream;
  * loading them.
  *
  * @param proposers the strongest first
- * @param flow the settings of optical flow, as it is estimated for them
  * @param flowModels what the statistics of flow name
  */
-record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List<ModelUse> flowModels) {
+record VideoWork(VideoKeys keys, List<Proposer> proposers, RunPlan plan, List<ModelUse> flowModels) {
 
     static VideoWork of(VideoInfo view, PipelineConfig config, Networks networks) {
         RunPlan plan = RunPlan.of(config, networks);
@@ -38,10 +36,10 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
                 : List.of();
         try (FlowEstimator estimator = networks.flow(plan.flow())) {
             String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();
-            VideoKeys keys = new VideoKeys(view, config, estimator.identity(), objectness);
+            VideoKeys keys = new VideoKeys(view, config, plan.skipsFlow() ? "" : estimator.identity(), objectness);
             List<ModelUse> models =
                     Stream.concat(estimator.model().stream(), shipped.stream()).toList();
-            return new VideoWork(keys, plan.proposers(), plan.flow(), models);
+            return new VideoWork(keys, plan.proposers(), plan, models);
         }
     }
 
@@ -50,7 +48,7 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
         List<Proposer> applying = proposers.stream()
                 .filter(proposer -> proposer.applies(keys, host, progress))
                 .toList();
-        return new VideoWork(keys, applying, flow, flowModels);
+        return new VideoWork(keys, applying, plan, flowModels);
     }
 
     /** The same for the steps after the objects. Where a released worker has found those, the video is finished with them. */
@@ -61,7 +59,7 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
         List<Proposer> released = proposers.stream()
                 .map(proposer -> proposer.released().orElse(proposer))
                 .toList();
-        return new VideoWork(keys, released, flow, flowModels);
+        return new VideoWork(keys, released, plan, flowModels);
     }
 
     /** The weakest proposer's come first, since a stronger one may add to its objects. */
@@ -83,7 +81,7 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
     /** What the first pass leaves in the store of a chunk. */
     Stream<StepKey> ofFirstPass(FrameRange chunk) {
         return Stream.concat(
-                Stream.of(keys.coarseFlow(chunk), keys.tokens(chunk)),
+                keys.hasFlow() ? Stream.of(keys.coarseFlow(chunk), keys.tokens(chunk)) : Stream.empty(),
                 stages().stream()
                         .filter(stage -> stage.scope() == Stage.Scope.CHUNK)
                         .flatMap(stage -> stage.lastResult(keys, chunk).stream()));
@@ -117,7 +115,7 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, FlowConfig flow, List
     /** The statistics of all steps and stages before any work, with the models that they compute with. */
     List<StepStats> emptyStats() {
         Stream<String> names = Stream.concat(
-                keys.config().plan().steps().stream().map(Step::label),
+                plan.stepsWithWork().stream().map(Step::label),
                 stages().stream().map(Stage::name));
         return names.distinct()
                 .map(name ->

@@ -1,10 +1,12 @@
 package io.flowcut.activities.shots;
 
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +22,8 @@ public final class ShotChanges {
     /** Frames to each side that are looked at. */
     private static final int REACH = 3;
 
+    private static final int SAMPLED_EVERY = 8;
+
     /** From each of the last frames to the next one, at its number modulo the length. */
     private final double[] differences = new double[4 * REACH];
 
@@ -30,6 +34,32 @@ public final class ShotChanges {
     private final Deque<FrameTokens> window = new ArrayDeque<>();
     private FlowPair last = FlowPair.NONE;
     private int frames;
+
+    /**
+     * The first frame of each shot, by colours alone. Where two samples look alike, the frames between them are not read. Elsewhere all are, and
+     * in their order, since a decoder goes back slowly.
+     */
+    static List<Integer> withoutFlow(int frames, IntFunction<FrameTokens> colours, StepProgress progress) {
+        ShotChanges changes = new ShotChanges();
+        FrameTokens sample = colours.apply(0);
+        changes.add(FlowPair.NONE, sample);
+        boolean quiet = true;
+        for (int first = 1; first < frames; first += SAMPLED_EVERY) {
+            int last = Math.min(frames, first + SAMPLED_EVERY) - 1;
+            FrameTokens before = sample;
+            if (quiet) {
+                sample = colours.apply(last);
+                quiet = difference(before, sample, FlowPair.NONE) < CUT / 2;
+            }
+            for (int t = first; t <= last; t++) {
+                sample = quiet ? sample : colours.apply(t);
+                changes.add(FlowPair.NONE, sample);
+            }
+            quiet = difference(before, sample, FlowPair.NONE) < CUT / 2;
+            progress.finished(last + 1);
+        }
+        return changes.finish();
+    }
 
     /** Takes the next frame. */
     public void add(FlowPair flow, FrameTokens tokens) {

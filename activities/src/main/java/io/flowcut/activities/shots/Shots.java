@@ -5,10 +5,13 @@ import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** The shots of a video, under their key in a store. No track reaches over a cut, whichever proposer found its objects. */
@@ -24,7 +27,7 @@ public record Shots(RecordStore store, VideoKeys keys) {
     }
 
     /** Finds and stores them, unless they are stored. */
-    public StepStats find(StepProgress progress) {
+    public StepStats find(Function<VideoInfo, FrameSource> videos, StepProgress progress) {
         StepKey key = keys.shots();
         int frames = keys.video().frames();
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
@@ -34,20 +37,31 @@ public record Shots(RecordStore store, VideoKeys keys) {
             if (store.has(key.hex())) {
                 return new StepStats(STEP, 0, frames, time.seconds());
             }
-            ShotChanges changes = new ShotChanges();
             StepProgress searched = progress.counting("frames searched for cuts", frames);
-            try (VideoRecords records = new VideoRecords(store, keys, 0)) {
-                for (int t = 0; t < frames; t++) {
-                    changes.add(records.flow(), records.tokens());
-                    searched.finished(t + 1);
+            List<Integer> shots;
+            if (keys.hasFlow()) {
+                shots = byFlow(searched);
+            } else {
+                try (FrameSource source = videos.apply(keys.video())) {
+                    shots = ShotChanges.withoutFlow(frames, t -> TokensStep.coloursOf(source.read(t)), searched);
                 }
             }
-            List<Integer> shots = changes.finish();
             ByteBuffer starts = ByteBuffer.allocate(Integer.BYTES * shots.size());
             shots.forEach(starts::putInt);
             store.write(key.hex(), out -> Records.append(out, starts.array()));
             return new StepStats(STEP, frames, 0, time.seconds());
         }
+    }
+
+    private List<Integer> byFlow(StepProgress searched) {
+        ShotChanges changes = new ShotChanges();
+        try (VideoRecords records = new VideoRecords(store, keys, 0)) {
+            for (int t = 0; t < keys.video().frames(); t++) {
+                changes.add(records.flow(), records.tokens());
+                searched.finished(t + 1);
+            }
+        }
+        return changes.finish();
     }
 
     /**

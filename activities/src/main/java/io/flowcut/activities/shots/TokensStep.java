@@ -150,6 +150,15 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
                 seen.embeddings());
     }
 
+    /** The tokens of an image with nothing but their colours. */
+    static FrameTokens coloursOf(RgbImage image) {
+        FrameSize size = image.size().within(FrameTokens.LONGEST);
+        int columns = size.width();
+        int rows = size.height();
+        float[] colours = colours(PlaneFilter.pixels(image, columns, rows), columns, rows, rows, columns);
+        return new FrameTokens(rows, columns, colours, new float[0], new float[0], new float[0]);
+    }
+
     /** Mean and deviation of the Lab colours of each token. */
     private static float[] colours(byte[] frame, int width, int height, int rows, int columns) {
         float[] rgb = new float[frame.length];

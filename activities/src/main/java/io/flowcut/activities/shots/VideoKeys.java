@@ -19,10 +19,14 @@ import java.util.stream.IntStream;
  * digests of models, so that anybody can look up what exists.
  *
  * @param video the view
- * @param estimator identity of what estimates optical flow
+ * @param estimator identity of what estimates optical flow; empty where no proposer needs it
  * @param objectness digest of that network; empty without it
  */
 public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness) {
+    public boolean hasFlow() {
+        return config.plan().needsFlow() && !estimator.isEmpty();
+    }
+
     public StepKey flow(FrameRange chunk) {
         return FlowStep.key(video, chunk, config, estimator);
     }

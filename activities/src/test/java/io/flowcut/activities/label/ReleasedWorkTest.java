@@ -104,7 +104,7 @@ class ReleasedWorkTest {
 
     @Test
     void aVideoIsFinishedWithTheObjectsThatAReleasedWorkerHasFound() {
-        new Shots(host.store(), keys).find(progress);
+        new Shots(host.store(), keys).find(host.videos(), progress);
         released.stages().get(0).run(keys, keys.wholeVideo(), host, progress);
         refineToday();
 

@@ -2,20 +2,40 @@ package io.flowcut.activities.shots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.flow.FlowPair;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class ShotChangesTest {
+    private static FrameTokens frame(int lightness) {
+        float[] colours = new float[4 * FrameTokens.CHANNELS];
+        for (int i = 0; i < colours.length; i += FrameTokens.CHANNELS) {
+            colours[i] = lightness;
+        }
+        return new FrameTokens(2, 2, colours, new float[4], new float[0], new float[0]);
+    }
+
+    /** The frames that are read for a search without flow, which has to find these shots. */
+    private static List<Integer> readWithoutFlow(int frames, IntUnaryOperator lightness, Integer... shots) {
+        List<Integer> read = new ArrayList<>();
+        IntFunction<FrameTokens> colours = t -> {
+            read.add(t);
+            return frame(lightness.applyAsInt(t));
+        };
+        assertThat(ShotChanges.withoutFlow(frames, colours, new FakeProgress(1)))
+                .containsExactly(shots);
+        return read;
+    }
+
     /** The shots of a video whose frames have one lightness each. */
     private static List<Integer> shots(int... lightness) {
         ShotChanges changes = new ShotChanges();
         for (int value : lightness) {
-            float[] colours = new float[4 * FrameTokens.CHANNELS];
-            for (int i = 0; i < colours.length; i += FrameTokens.CHANNELS) {
-                colours[i] = value;
-            }
-            changes.add(FlowPair.NONE, new FrameTokens(2, 2, colours, new float[4], new float[0], new float[0]));
+            changes.add(FlowPair.NONE, frame(value));
         }
         return changes.finish();
     }
@@ -24,6 +44,22 @@ class ShotChangesTest {
     void aShotBeginsWhereAnotherPictureDoesAndStays() {
         assertThat(shots(20, 21, 20, 20, 21, 70, 70, 71, 70, 70, 30, 30, 31)).containsExactly(0, 5, 10);
         assertThat(shots(20)).containsExactly(0);
+    }
+
+    @Test
+    void withoutFlowACutIsFoundWhereverItLiesAmongTheSamples() {
+        for (int cut = 1; cut < 30; cut++) {
+            int first = cut;
+            readWithoutFlow(30, t -> t < first ? 20 : 70, 0, cut);
+        }
+        readWithoutFlow(30, t -> t == 8 ? 90 : 20, 0);
+        readWithoutFlow(1, t -> 20, 0);
+    }
+
+    @Test
+    void withoutFlowAQuietVideoIsSampledAndAChangingOneIsReadInOrder() {
+        assertThat(readWithoutFlow(20, t -> 20, 0)).containsExactly(0, 8, 16, 19);
+        assertThat(readWithoutFlow(40, t -> 2 * t, 0).subList(2, 41)).isSorted().hasSize(39);
     }
 
     @Test

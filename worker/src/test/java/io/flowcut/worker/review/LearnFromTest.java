@@ -47,16 +47,20 @@ class LearnFromTest {
         return Rle.ofBox(new Box(left, 8 + 30 * number, 16, 16), WIDTH, HEIGHT);
     }
 
+    private static byte[] scene(int frame, int shift, int background) {
+        byte[] pixels = new byte[3 * WIDTH * HEIGHT];
+        Arrays.fill(pixels, (byte) background);
+        for (int number = 0; number < 3; number++) {
+            int from = number == 2 ? 1 : 0;
+            square(number, frame, shift).forEachPixel(i -> Arrays.fill(pixels, 3 * i + from, 3 * i + 3, (byte) 30));
+        }
+        return pixels;
+    }
+
     @BeforeEach
     void writeClips() throws IOException {
         for (int frame = 0; frame < 2 * FRAMES; frame++) {
-            byte[] pixels = new byte[3 * WIDTH * HEIGHT];
-            Arrays.fill(pixels, (byte) 210);
-            for (int number = 0; number < 3; number++) {
-                int from = number == 2 ? 1 : 0;
-                square(number, frame % FRAMES, frame / FRAMES * 7)
-                        .forEachPixel(i -> Arrays.fill(pixels, 3 * i + from, 3 * i + 3, (byte) 30));
-            }
+            byte[] pixels = scene(frame % FRAMES, frame / FRAMES * 7, 210);
             Path clip = Files.createDirectories(folder.resolve(frame < FRAMES ? "videos/a" : "videos/b"));
             Pictures.write(
                     new RgbImage(WIDTH, HEIGHT, pixels), clip.resolve(FrameSource.numbered(frame % FRAMES) + ".png"));
@@ -145,6 +149,22 @@ class LearnFromTest {
         Reviewed.succeed(
                 "predict", path("videos/b"), "--model", path("out/learned/training/model"), "--out", path("predicted"));
         assertThat(masks("predicted", "b", 3)).isEqualTo(masks("out", "b", 3));
+
+        Path edited = Files.createDirectory(folder.resolve("edited"));
+        for (int frame = 0; frame < FRAMES; frame++) {
+            byte[] pixels = scene(frame, 0, frame < 6 ? 210 : 170);
+            Pictures.write(new RgbImage(WIDTH, HEIGHT, pixels), edited.resolve(FrameSource.numbered(frame) + ".png"));
+        }
+        Reviewed.succeed(
+                "predict", path("edited"), "--model", path("out/learned/training/model"), "--out", path("cut"));
+        assertThat(json("cut/run.json").at("/videos/0/shots")).hasToString("[0,6]");
+        assertThat(json("cut/run.json").get("steps"))
+                .as("no optical flow is estimated")
+                .noneMatch(step -> step.get("step").asText().equals("flow")
+                        && step.get("computed").asInt() > 0);
+        assertThat(masks("cut", "edited", 6).keySet())
+                .isNotEmpty()
+                .doesNotContainAnyElementsOf(masks("cut", "edited", 5).keySet());
     }
 
     @Test

@@ -126,13 +126,13 @@ public final class SceneGraph {
         Value ranks = bins.apply(
                 "ScatterElements", ALONG_CELLS, best.get(1), counted(found, 2).mul(found));
 
-        Value labels = gather(gather(ranks, reached), cellsAt(votes.resize(pixels)))
-                .mul(flat(logits.resize(pixels)).greater(graph.constant(0)));
-        Value probabilities = mean.apply(flat(classLogits).apply("Softmax", Map.of("axis", 1)));
+        Value labels = gather(gather(ranks, reached), cellsAt(enlarged(votes)))
+                .mul(flat(enlarged(logits)).greater(graph.constant(0)));
+        Value classes = mean.apply(flat(classLogits));
         graph.output(SoloGraph.SCORES, best.get(0).reshape(0, count), BATCH, count);
         graph.output(LABELS, labels.apply("Reshape", graph.integers(0).concat(0, pixels)), BATCH, "rows", "columns");
-        Value chosen = gather(probabilities, forChannelsOf(probabilities, best.get(1)));
-        graph.output(SoloGraph.CLASSES, chosen.transpose(0, 2, 1), BATCH, count, classCount);
+        Value chosen = gather(classes, forChannelsOf(classes, best.get(1))).transpose(0, 2, 1);
+        graph.output(SoloGraph.CLASSES, chosen.apply("Softmax"), BATCH, count, classCount);
     }
 
     /** (N, 1, cells): the number of the peak that is near a cell, from 1; 0 where there is none. */
@@ -155,6 +155,13 @@ public final class SceneGraph {
             peaks = peaks.add(dilated(peaks, side).mul(graph.constant(1).greater(peaks)));
         }
         return flat(peaks);
+    }
+
+    /** Planes of cells at the size of the network's input. Antialiasing would change nothing there, and take twice as long. */
+    private Value enlarged(Value planes) {
+        Value noRegion = graph.constant(new Tensor(new long[] {0}, new float[0]));
+        Tensor scales = new Tensor(new long[] {4}, new float[] {1, 1, SceneNetwork.STRIDE, SceneNetwork.STRIDE});
+        return planes.apply("Resize", Map.of("mode", "linear"), noRegion, graph.constant(scales));
     }
 
     /** The local maxima of planes, and 0 elsewhere. */

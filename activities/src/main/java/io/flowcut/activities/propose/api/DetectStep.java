@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.IntToLongFunction;
@@ -38,6 +39,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
     private final int tiles;
     private final long bytes;
     private final KeyFrameCodec codec = new KeyFrameCodec();
+    private BiFunction<FrameObjects, RgbImage, FrameObjects> finish = (objects, image) -> objects;
 
     /** @param image empty unless it is a key frame */
     public record Input(int frame, Optional<RgbImage> image) {}
@@ -78,6 +80,12 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
         return new DetectStep(new Frames(host.videos().apply(video), 0, isKey, 1), detector, config.tiles(), bytes);
     }
 
+    /** Has the objects of each key frame changed while its image is at hand. */
+    public DetectStep finishing(BiFunction<FrameObjects, RgbImage, FrameObjects> change) {
+        finish = change;
+        return this;
+    }
+
     /** @param detector identity of the network */
     public static StepKey key(VideoInfo video, FrameRange chunk, DetectorConfig config, String detector) {
         return StepKey.of("detect", VERSION)
@@ -103,8 +111,10 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
                 .iterator();
         List<byte[]> records = new ArrayList<>();
         for (Input input : inputs) {
-            records.add(codec.encode(input.image()
-                    .map(image -> new FrameObjects(input.frame(), image.width(), image.height(), found.next()))));
+            Optional<FrameObjects> objects = input.image()
+                    .map(image -> finish.apply(
+                            new FrameObjects(input.frame(), image.width(), image.height(), found.next()), image));
+            records.add(codec.encode(objects));
         }
         return records;
     }

@@ -22,6 +22,14 @@ import java.util.function.BiFunction;
  * of each frame under its {@link #key}: by {@code ProposalCodec} for a CRF, and by {@code KeyFrameCodec} for key frames.
  */
 public interface Proposer {
+    /** How much optical flow a proposer needs, the least first. */
+    enum Flow {
+        NONE,
+        /** It only finds shots and matches masks, for which a small size will do. */
+        COARSE,
+        FINE
+    }
+
     /** What the registry has of a proposer. */
     interface Factory {
         /**
@@ -42,9 +50,8 @@ public interface Proposer {
 
     TrackingRules tracking();
 
-    /** Without this, flow only finds shots and matches masks, for which a small size will do. */
-    default boolean needsFineFlow() {
-        return true;
+    default Flow flow() {
+        return Flow.FINE;
     }
 
     /** The classes that its objects may have; empty if it does not name them. */

@@ -70,8 +70,8 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     }
 
     @Override
-    public boolean needsFineFlow() {
-        return false;
+    public Flow flow() {
+        return Flow.COARSE;
     }
 
     @Override

@@ -3,14 +3,22 @@ package io.flowcut.activities.propose.model;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.TrainedModels;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.api.TrainedDetector;
+import io.flowcut.activities.segment.Appearance;
 import io.flowcut.activities.segment.CrfSegmenter;
+import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
@@ -25,6 +33,7 @@ import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -48,9 +57,13 @@ public final class ModelProposer implements Proposer {
         summary = model.summary();
         inKeyFrames = summary.seesSingleFrames() && (summary.finalMasks() || config.rate() > 0) && !plan.samTracks();
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
-        segmenter = inKeyFrames
-                ? KeyFrameSegmenter.ofMasks(networks.runtime())
-                : CrfSegmenter.of(all, grid, TrackingRules.EVERY_FRAME, networks.runtime());
+        if (findsIndividuals()) {
+            segmenter = new FinalMasks();
+        } else {
+            segmenter = inKeyFrames
+                    ? KeyFrameSegmenter.ofMasks(networks.runtime())
+                    : CrfSegmenter.of(all, grid, TrackingRules.EVERY_FRAME, networks.runtime());
+        }
     }
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
@@ -67,7 +80,8 @@ public final class ModelProposer implements Proposer {
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        StepKey key = PredictStep.key(keys.video(), chunk, config, summary.digest());
+        String identity = summary.digest() + (findsIndividuals() ? " with embeddings" : "");
+        StepKey key = PredictStep.key(keys.video(), chunk, config, identity);
         return inKeyFrames
                 ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
                 : key;
@@ -81,15 +95,18 @@ public final class ModelProposer implements Proposer {
     /** A trained model has learned what belongs to one object, so two of its instances are never parts. */
     @Override
     public TrackingRules tracking() {
-        if (inKeyFrames && keyFrames().rate() == 0) {
+        if (findsIndividuals()) {
             return TrackingRules.INDIVIDUALS;
         }
         return inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME;
     }
 
     @Override
-    public boolean needsFineFlow() {
-        return !summary.seesSingleFrames();
+    public Flow flow() {
+        if (findsIndividuals()) {
+            return Flow.NONE;
+        }
+        return summary.seesSingleFrames() ? Flow.COARSE : Flow.FINE;
     }
 
     @Override
@@ -97,15 +114,35 @@ public final class ModelProposer implements Proposer {
         return summary.classes().equals(List.of(ClassNames.NONE)) ? List.of() : summary.classes();
     }
 
+    /** The model of a scene sees every frame, unless the settings name a rate. */
+    private boolean findsIndividuals() {
+        return inKeyFrames && keyFrames().rate() == 0;
+    }
+
     private DetectorConfig keyFrames() {
         return new DetectorConfig("", 0, config.rate() > 0 || summary.ofScene() ? config.rate() : RATE, 1, false);
+    }
+
+    /** Makes the final masks at once, since to decode every frame again would take half as long as such a small model. */
+    private static FrameObjects withEmbeddings(FrameObjects found, RgbImage image, VideoInfo video) {
+        List<FrameObject> objects = new ArrayList<>();
+        for (FrameObject object : found.objects()) {
+            Embedding embedding = Appearance.of(image, BoxedMask.of(object.mask()));
+            objects.add(object.with(null, object.category(), embedding).resized(video.width(), video.height()));
+        }
+        return new FrameObjects(found.frame(), video.width(), video.height(), objects);
     }
 
     private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
         if (inKeyFrames) {
-            Supplier<DetectStep> detecting = () -> DetectStep.of(
-                    video, keyFrames(), host, new TrainedDetector(model.open(), config.minScore(), object -> object));
+            Supplier<DetectStep> detecting = () -> {
+                Detector detector = new TrainedDetector(model.open(), config.minScore(), object -> object);
+                DetectStep step = DetectStep.of(video, keyFrames(), host, detector);
+                return findsIndividuals()
+                        ? step.finishing((found, image) -> withEmbeddings(found, image, video))
+                        : step;
+            };
             return host.runner().run(key(keys, frames), frames, detecting, host.store(), progress);
         }
         return host.runner()

@@ -106,8 +106,8 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
     }
 
     @Override
-    public boolean needsFineFlow() {
-        return false;
+    public Flow flow() {
+        return Flow.NONE;
     }
 
     @Override

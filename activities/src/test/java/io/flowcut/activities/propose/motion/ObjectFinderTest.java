@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.motion;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.step.FakeProgress;
@@ -218,8 +219,12 @@ class ObjectFinderTest {
     void findsShotsAloneForANetworkThatFindsTheObjects() {
         VideoKeys keys = chunks(new PannedShot(2, 80, 83, 86, 89), 2);
         Shots shots = new Shots(store, keys);
-        assertThat(shots.find(progress).computed()).isEqualTo(4);
-        assertThat(shots.find(progress).reused()).isEqualTo(4);
+        assertThat(shots.find(video -> fail("flow and tokens are enough"), progress)
+                        .computed())
+                .isEqualTo(4);
+        assertThat(shots.find(video -> fail("flow and tokens are enough"), progress)
+                        .reused())
+                .isEqualTo(4);
         assertThat(shots.starts()).containsExactly(0);
         assertThat(store.has(objects(keys, keys.chunks().get(0)).hex())).isFalse();
     }
