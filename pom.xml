@@ -72,7 +72,9 @@
     <onnxruntime.version>1.23.2</onnxruntime.version>
     <!-- onnxruntime_gpu with -Pcuda; PyTorch's CUDA libraries come from the image (docs/models.md). -->
     <onnxruntime.artifact>onnxruntime</onnxruntime.artifact>
+    <commons.codec.version>1.17.1</commons.codec.version>
     <commons.compress.version>1.27.1</commons.compress.version>
+    <commons.io.version>2.16.1</commons.io.version>
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
     <twelvemonkeys.version>3.15.0</twelvemonkeys.version>
