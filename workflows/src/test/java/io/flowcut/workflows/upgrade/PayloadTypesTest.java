@@ -169,10 +169,7 @@ public class PayloadTypesTest {
 
     @Test
     void whatAReleaseKnowsKeepsItsNameTypeAndWords() throws IOException {
-        Map<String, String> today = today();
-        // This word never comes without an added field, as the next test shows.
-        today.computeIfPresent("NetworkConfig.backbone", (name, words) -> words.replace(" " + NetworkConfig.SCENE, ""));
-        assertThat(today)
+        assertThat(today())
                 .as("an older worker would misread it; a new word or parameter goes into a new @Added field")
                 .containsAllEntriesOf(released());
     }
