@@ -10,7 +10,6 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.FrameModel;
 import io.flowcut.activities.models.store.ModelCache;
@@ -28,7 +27,6 @@ import java.util.Map;
 
 /** The model of a scene as an architecture. */
 public final class Scene implements Trainable {
-
     @Override
     public boolean trains(NetworkConfig network) {
         return network.ofScene();
@@ -82,14 +80,10 @@ public final class Scene implements Trainable {
     }
 
     @Override
-    public String engine() {
-        return Engines.ONNX_RUNTIME;
-    }
-
-    @Override
     public InstanceModel.Summary summary(Path folder, String digest) {
+        List<String> classes = ModelDescription.read(folder).classes();
         return new InstanceModel.Summary(
-                digest, true, ModelDescription.read(folder).classes(), true, true);
+                digest, /* seesSingleFrames= */ true, classes, /* finalMasks= */ true, /* ofScene= */ true);
     }
 
     @Override
