@@ -269,6 +269,10 @@ public record FrameRunner(FrameWorkers workers) {
         }
 
         List<byte[]> await() {
+            // A future that is done overlooks an interrupt, which may be why the frames could not be read.
+            if (Thread.currentThread().isInterrupted()) {
+                throw StepStoppedException.interrupted();
+            }
             try {
                 return records.get();
             } catch (InterruptedException e) {

@@ -1,6 +1,5 @@
 package io.flowcut.activities.base.storage;
 
-import com.twelvemonkeys.imageio.metadata.Entry;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -344,6 +344,24 @@ class FrameRunnerTest {
     }
 
     @Test
+    void aReadThatAnInterruptBreaksIsAStopAndNoBadInput() {
+        Step step = new Step();
+        step.onRead = frame -> {
+            Thread.currentThread().interrupt();
+            throw FlowCutException.badInput("frame " + frame, "cannot be read");
+        };
+        try {
+            assertThatThrownBy(() -> run(step, oneThread))
+                    .isInstanceOfSatisfying(
+                            StepStoppedException.class,
+                            e -> assertThat(e.reason()).isEqualTo(StepStoppedException.Reason.INTERRUPTED));
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertTidy(step, oneThread);
+    }
+
+    @Test
     void anInterruptEndsTheWaitForAFrameAndForMemory() throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(2);
         try (FrameWorkers workers = new FrameWorkers(2, 3 * FRAME_BYTES)) {
