@@ -2,14 +2,22 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.run.StopSignal;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Turns SIGINT and SIGTERM into a request to stop; a second one ends the process at once. */
+/**
+ * Turns SIGINT and SIGTERM into a request to stop; a second one ends the process at once. Java's only way to hear of a
+ * second signal is sun.misc.Signal, which is reached by reflection so that a Java without it still runs the program.
+ */
 final class Signals {
+    private static final Logger log = LoggerFactory.getLogger(Signals.class);
+
     /** What is said at the first signal by whoever runs steps. */
     static final String DRAINING = "stopping; running steps finish their batch (a second signal stops at once)";
 
@@ -26,9 +34,24 @@ final class Signals {
                 Runtime.getRuntime().halt(128 + number);
             }
         };
-        // Only sun.misc.Signal hears of a second signal. JLine uses it if this Java has it.
-        org.jline.utils.Signals.register("INT", () -> received.accept(2));
-        org.jline.utils.Signals.register("TERM", () -> received.accept(15));
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Object onSignal = Proxy.newProxyInstance(
+                    Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("handle")) {
+                            received.accept((int) signal.getMethod("getNumber").invoke(arguments[0]));
+                        }
+                        return null;
+                    });
+            for (String name : new String[] {"INT", "TERM"}) {
+                Object one = signal.getConstructor(String.class).newInstance(name);
+                signal.getMethod("handle", signal, handler).invoke(null, one, onSignal);
+            }
+        } catch (ReflectiveOperationException e) {
+            // Also for a signal that the runtime reserves, for example under -Xrs.
+            log.debug("signals are left to the Java runtime", e);
+        }
         return stop;
     }
 
