@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -121,11 +122,15 @@ final class PlanCommand extends BaseCommand {
         List<Object> steps = new ArrayList<>();
         for (RunPlan.Planned step : run.steps()) {
             printf("%s, on the queue %s%n", step.name(), step.queue());
-            Map<String, Object> settings = ConfigSchema.values(step.settings().toArray(Record[]::new));
-            settings.forEach((key, value) -> {
-                Object asked = asGiven.get(key);
-                println("  " + key + "=" + value + (value.equals(asked) ? "" : " (adapted from " + asked + ")"));
-            });
+            Map<String, Object> settings = new LinkedHashMap<>();
+            // Two proposers may each have their own values of the same keys.
+            for (Record part : step.settings()) {
+                ConfigSchema.values(part).forEach((key, value) -> {
+                    settings.put(key, value);
+                    Object asked = asGiven.get(key);
+                    println("  " + key + "=" + value + (value.equals(asked) ? "" : " (adapted from " + asked + ")"));
+                });
+            }
             steps.add(Map.of("step", step.name(), "queue", step.queue(), "settings", settings));
         }
         json.print(terminal(), Map.of("proposer", proposer, "steps", steps));

@@ -65,6 +65,16 @@ class PlanCommandTest extends CommandTest {
     }
 
     @Test
+    void printsTheSettingsOfEachProposerWhereTheyDiffer() {
+        assertThat(run("plan", "--set", "prompts.path=boxes", "--set", "prompts.addMissing=true"))
+                .as("%s", err)
+                .isZero();
+        assertThat(out.toString().lines()).anyMatch(line -> line.matches("  matching[.].*adapted from.*"));
+        assertThat(out.toString().lines().filter(line -> line.startsWith("  matching.maxGap=")))
+                .hasSize(2);
+    }
+
+    @Test
     void anEstimateNeedsAMeasuredRunAndTakesNoSettings() {
         assertThat(run("plan", "--frames", "10")).isEqualTo(2);
         assertThat(run("plan", "--frames", "10", "--measured", "out", "--preset", "best"))
