@@ -190,16 +190,20 @@ public final class VideoSection {
     /** Run lengths in row order at the size of the images, outside first. A run inside the mask ends with its row. */
     public int[] runs(Rle mask) {
         int width = size.width();
-        BitSet inside = new BitSet();
-        mask.resized(width, size.height()).forEachPixel(inside::set);
+        Rle fitted = mask.resized(width, size.height());
+        // Only the rows of the mask are unpacked, since a crowd has many small ones.
+        int above = fitted.box().top() * width;
+        BitSet inside = new BitSet(fitted.box().height() * width);
+        fitted.forEachPixel(pixel -> inside.set(pixel - above));
         IntStream.Builder runs = IntStream.builder();
-        int written = 0;
+        // Pixels are counted from the first of those rows.
+        int written = -above;
         for (int start = inside.nextSetBit(0); start >= 0; start = inside.nextSetBit(written)) {
             int end = Math.min(inside.nextClearBit(start), (start / width + 1) * width);
             runs.add(start - written).add(end - start);
             written = end;
         }
-        int rest = width * size.height() - written;
+        int rest = width * size.height() - above - written;
         return (rest > 0 ? runs.add(rest) : runs).build().toArray();
     }
 
