@@ -272,6 +272,11 @@ class AssemblyTest {
         JsonNode described = json("out", "dataset.json");
         assertThat(described.get("digest").asText()).isEqualTo(result.digest());
         assertThat(described.get("schema")).hasSize(9);
+        // As text, since the order of the keys must be the same in every process.
+        assertThat(described.at("/schema/5").toString()).isEqualTo("""
+            {"name":"segmentations","type":"array","items":{"type":"object","properties":{\
+            "size":{"type":"array","items":{"type":"long"},"required":true},\
+            "counts":{"type":"string","required":true}}},"required":true}""");
         assertThat(Files.readString(folder.resolve("out/README.md"))).contains("| videos | 6 | 2 |");
         assertThat(json("out", "statistics.json").at("/train/framesBetween/1").asInt()
                         + json("out", "statistics.json")

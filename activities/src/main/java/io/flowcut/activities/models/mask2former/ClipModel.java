@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.mask2former;
 
-import ai.djl.inference.Predictor;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;

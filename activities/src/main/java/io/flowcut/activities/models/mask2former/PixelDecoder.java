@@ -67,6 +67,7 @@ final class PixelDecoder extends Layer {
         for (int level = 0; level < LEVELS; level++) {
             levels.add(laterals.get(level).apply(pass, features.get(level + 1)));
         }
+        // A view: it follows the changes to the levels below.
         List<NDArray> attended = levels.subList(1, LEVELS);
         encoder.ifPresent(layers -> Collections.copy(attended, layers.encode(pass, attended)));
         for (int level = LEVELS - 2; level >= 0; level--) {

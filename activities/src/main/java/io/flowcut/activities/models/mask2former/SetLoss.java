@@ -117,6 +117,7 @@ record SetLoss(int points) {
         NDArray candidateX = PointSampler.random(manager, random, rows, (int) (OVERSAMPLE * points));
         NDArray candidateY = PointSampler.random(manager, random, rows, (int) (OVERSAMPLE * points));
         int uncertain = (int) (UNCERTAIN * points);
+        // The most uncertain candidates are those with logits nearest to 0.
         NDArray certainty = PointSampler.sample(masks.stopGradient(), predicted, candidateX, candidateY)
                 .abs();
         NDArray chosen = certainty.topK(uncertain, 2, false, false).get(1).toType(DataType.INT64, false);

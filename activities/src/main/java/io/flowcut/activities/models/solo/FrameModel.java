@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.solo;
 
-import ai.djl.inference.Predictor;
 import com.google.common.primitives.Bytes;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;

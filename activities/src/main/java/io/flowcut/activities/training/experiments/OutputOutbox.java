@@ -13,6 +13,7 @@ import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,9 +56,9 @@ public final class OutputOutbox implements AutoCloseable {
         if (copy.isPresent()) {
             try {
                 for (Location file : filesIn(output.resolve(OutputNames.TRACKING))) {
-                    Location local = Location.of(local()).resolve(file.name());
-                    files.copy(file, local);
-                    saved.put(file.name(), Sha256.of(files, local, bytes -> {}));
+                    Path local = local().resolve(file.name());
+                    files.copy(file, Location.of(local));
+                    saved.put(file.name(), digest(local));
                 }
             } catch (FlowCutException e) {
                 close();
@@ -96,6 +97,15 @@ public final class OutputOutbox implements AutoCloseable {
             return local;
         } catch (FlowCutException e) {
             throw new TrackingException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** A local copy that cannot be read is no fault of the input: another attempt makes a new one. */
+    private static String digest(Path file) {
+        try {
+            return Sha256.of(file);
+        } catch (IOException e) {
+            throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -143,7 +153,7 @@ public final class OutputOutbox implements AutoCloseable {
             return;
         }
         for (Location file : filesIn(Location.of(local()))) {
-            String digest = Sha256.of(files, file, bytes -> {});
+            String digest = digest(file.path().orElseThrow());
             if (!digest.equals(saved.get(file.name()))) {
                 files.copy(file, output.resolve(OutputNames.TRACKING).resolve(file.name()));
                 saved.put(file.name(), digest);
