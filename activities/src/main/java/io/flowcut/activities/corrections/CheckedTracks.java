@@ -1,8 +1,8 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import com.google.common.collect.TreeMultimap;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -59,8 +59,9 @@ public final class CheckedTracks {
     /** By the name of their file without its ending. */
     private final Map<String, Stored> stored = new TreeMap<>();
 
-    /** The names of the files of each video, in alphabetical order. */
-    private final SetMultimap<String, String> byDigest = TreeMultimap.create();
+    /** The names of the files of each video, in alphabetical order. A file that was edited by hand may lack the digest. */
+    private final SetMultimap<String, String> byDigest =
+            MultimapBuilder.hashKeys().treeSetValues().build();
     /** In the order of writing: a track that moves to another file is in that one before it leaves its own. */
     private final Map<String, CorrectionFile> unwritten = new LinkedHashMap<>();
 
