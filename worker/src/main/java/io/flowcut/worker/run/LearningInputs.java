@@ -23,6 +23,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -129,12 +130,21 @@ public final class LearningInputs {
                 ConfigLoader.ofRun(summary.path("config")).pipeline().prompts();
         boolean partial = earlier.addMissing() || settings.prompts().addMissing();
         // A relative path is one of the directory in which the output was labelled.
-        String path = CorrectedOutput.read(files, folder.resolve(Preparation.PROMPTS_PLACE), JsonNode.class)
+        String path = files.stat(folder.resolve(Preparation.PROMPTS_PLACE))
+                // A later job may have written the file, and failed.
+                .filter(file -> file.modified().isBefore(endOf(summary)))
+                .flatMap(file -> CorrectedOutput.read(files, file.location(), JsonNode.class))
                 .map(places -> places.path(earlier.path()).textValue())
                 .filter(place -> files.stat(Location.of(place)).isPresent())
                 .orElse(earlier.path());
         Map<String, Object> changed = Map.of("path", path, "learn", true, "addMissing", partial);
         return Settings.with(settings, Map.of("prompts", Settings.with(earlier, changed)));
+    }
+
+    /** Rounded up, since run.json has the start in whole seconds. */
+    private static Instant endOf(JsonNode summary) {
+        Instant started = Instant.parse(summary.path("startedAt").asText());
+        return started.plusSeconds(summary.path("seconds").asLong() + 2);
     }
 
     /** The videos of an output folder that have corrections, by the URIs at which they lie now. */

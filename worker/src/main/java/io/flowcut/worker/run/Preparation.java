@@ -24,6 +24,7 @@ import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,11 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
         String prompts = config.prompts().path();
         if (!prompts.isEmpty() && !prompts.equals(Submissions.absolute(prompts))) {
             byte[] place = Json.bytes(Map.of(prompts, Submissions.absolute(prompts)));
-            storage.files().write(folder.resolve(PROMPTS_PLACE), out -> out.write(place));
+            Location file = folder.resolve(PROMPTS_PLACE);
+            // The time of the file tells which runs it holds for.
+            if (!Arrays.equals(place, storage.files().read(file).orElse(null))) {
+                storage.files().write(file, out -> out.write(place));
+            }
         }
         return request;
     }

@@ -9,7 +9,11 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.workflows.api.LabelRequest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +32,8 @@ class LearningInputsTest {
     }
 
     @Test
-    void promptsThatAnOutputNamesByARelativePathAreFoundFromAnyDirectory() {
+    void promptsThatAnOutputNamesByARelativePathAreFoundFromAnyDirectory() throws IOException {
+        FileTime begun = FileTime.from(Instant.now().minusSeconds(1));
         Path seen = folder.resolve("seen");
         Path prompts = seen.resolve(OutputNames.ANNOTATIONS);
         FlowCutConfig first =
@@ -42,6 +47,12 @@ class LearningInputsTest {
             Preparation preparation = new Preparation(storage, false, done -> {}, note -> {});
             preparation.request(
                     new LabelJob(videos, "seen"), first.pipeline(), seen.toUri().toString(), allowed -> {});
+            Path place = Files.setLastModifiedTime(seen.resolve(Preparation.PROMPTS_PLACE), begun);
+            // The same job once more, which does not end.
+            FileTime written = Files.getLastModifiedTime(place);
+            preparation.request(
+                    new LabelJob(videos, "seen"), first.pipeline(), seen.toUri().toString(), allowed -> {});
+            assertThat(Files.getLastModifiedTime(place)).isEqualTo(written);
 
             FlowCutConfig second = config("prompts.path=" + seen, "prompts.learn=true");
             LabelRequest asked = new LabelRequest(videos, folder.resolve("out").toString());
@@ -50,6 +61,12 @@ class LearningInputsTest {
 
             assertThat(found.given().request().videos()).isEqualTo(1);
             assertThat(found.given().request().config().prompts().path()).isEqualTo(prompts.toString());
+
+            // What a later job has left says nothing of these labels.
+            Files.setLastModifiedTime(place, FileTime.from(Instant.now().plusSeconds(60)));
+            found = new LearningInputs(new RequestedLabels(asked, "run", preparation), second).open(second.pipeline());
+            assertThat(found.given().request().config().prompts().path())
+                    .isEqualTo(first.pipeline().prompts().path());
         }
     }
 }
