@@ -232,4 +232,10 @@ public record ConfigLoader(Map<String, String> environment) {
         throw FlowCutException.config(
                 source + ": unknown key " + name + "; did you mean " + nearest + "? (flowcut config lists all keys)");
     }
+
+    /** The environment may hold secrets. */
+    @Override
+    public String toString() {
+        return "ConfigLoader";
+    }
 }

@@ -169,4 +169,10 @@ record RequestActivitiesImpl(Storage storage, FlowCutConfig worker, Map<String, 
                     name, dataset, output.uri(), config, asked.registerAs(), knowsAttributes(), Optional.empty());
         });
     }
+
+    /** The environment may hold secrets. */
+    @Override
+    public String toString() {
+        return "RequestActivitiesImpl";
+    }
 }

@@ -22,4 +22,10 @@ public record RequestPipeline(Pipeline pipeline, Map<String, String> environment
         activities.addAll(List.of(requests, new SelfTrainActivitiesImpl(requests)));
         return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
     }
+
+    /** The environment may hold secrets. */
+    @Override
+    public String toString() {
+        return "RequestPipeline";
+    }
 }

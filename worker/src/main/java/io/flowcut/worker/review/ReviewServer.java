@@ -107,4 +107,10 @@ public record ReviewServer(Storage storage, Review review, Server server, URI ad
             LifeCycle.stop(server);
         }
     }
+
+    /** The address holds the token. */
+    @Override
+    public String toString() {
+        return "ReviewServer";
+    }
 }

@@ -17,4 +17,10 @@ public record TrackingServer(Map<String, String> environment, String version, St
                 .map(base -> base.replaceAll("/+$", "") + "/namespaces/" + run.namespace() + "/workflows/" + run.id()
                         + "/" + run.runId() + "/history");
     }
+
+    /** The environment may hold secrets. */
+    @Override
+    public String toString() {
+        return "TrackingServer";
+    }
 }
