@@ -3,7 +3,6 @@ package io.flowcut.worker.service;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
-import io.flowcut.worker.run.Job.Listener;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
