@@ -23,12 +23,15 @@ import java.util.OptionalInt;
  *
  * @param flow flow of the chunk; closed with this
  */
-public record CoarseFlow(Records flow, FramePairing pairing) implements FrameStep<FlowPair> {
+public record CoarseFlow(Records flow, FramePairing pairing) implements FrameStep<CoarseFlow.Input> {
     private static final int VERSION = 3;
     /** Cells of the grid on its longer side: an eighth of 854. */
     public static final int CELLS = 107;
 
     private static final int PER_PIXEL = 4;
+
+    /** @param flow still encoded, since one thread reads and many compute */
+    public record Input(int frame, byte[] flow) {}
 
     /** The flow of a frame to both sides, and the camera's motion to the next frame. */
     public record Motion(FlowPair flow, Homography camera) {}
@@ -39,16 +42,21 @@ public record CoarseFlow(Records flow, FramePairing pairing) implements FrameSte
     }
 
     @Override
-    public FlowPair read(int frame) {
-        FlowPair full = FlowCodec.decode(flow.next());
-        full.forward().ifPresent(field -> toOneStep(field, frame, pairing.next(frame)));
-        full.backward().ifPresent(field -> toOneStep(field, frame, pairing.previous(frame)));
-        return full;
+    public Input read(int frame) {
+        return new Input(frame, flow.next());
     }
 
     @Override
-    public List<byte[]> compute(List<FlowPair> inputs) {
-        return inputs.stream().map(CoarseFlow::encode).toList();
+    public List<byte[]> compute(List<Input> inputs) {
+        return inputs.stream().map(this::reduce).toList();
+    }
+
+    private byte[] reduce(Input input) {
+        int frame = input.frame();
+        FlowPair full = FlowCodec.decode(input.flow());
+        full.forward().ifPresent(field -> toOneStep(field, frame, pairing.next(frame)));
+        full.backward().ifPresent(field -> toOneStep(field, frame, pairing.previous(frame)));
+        return encode(full);
     }
 
     private static void toOneStep(FlowField field, int frame, OptionalInt target) {
