@@ -3,8 +3,11 @@ package io.flowcut.activities.segment;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.crf.ColourMeter;
 import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.VideoInfo;
 import java.util.Arrays;
 
 /**
@@ -29,6 +32,13 @@ public final class Appearance {
     private static final float STEPS = 128;
 
     private Appearance() {}
+
+    /** An object with its mask in an image as the tracker gets it: with its embedding, and at the size of the video. */
+    public static FrameObject describe(FrameObject object, Rle mask, RgbImage image, VideoInfo video) {
+        return new FrameObject(mask, object.score())
+                .with(object.identity(), object.category(), of(image, BoxedMask.of(mask)))
+                .resized(video.width(), video.height());
+    }
 
     public static Embedding of(RgbImage image, BoxedMask mask) {
         Box box = mask.box();

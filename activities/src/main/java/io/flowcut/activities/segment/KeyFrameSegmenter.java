@@ -9,7 +9,6 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
-import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
@@ -127,9 +126,7 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
             for (FrameObject object : found) {
                 Rle mask = object.boxOnly() ? masks.next() : object.mask();
                 if (mask.area() > 0) {
-                    described.add(new FrameObject(mask, object.score())
-                            .with(object.identity(), object.category(), Appearance.of(image, BoxedMask.of(mask)))
-                            .resized(video.width(), video.height()));
+                    described.add(Appearance.describe(object, mask, image, video));
                 }
             }
             return described;

@@ -7,8 +7,6 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.TrainedModels;
-import io.flowcut.activities.objects.BoxedMask;
-import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.propose.api.DetectStep;
@@ -33,7 +31,6 @@ import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -125,11 +122,9 @@ public final class ModelProposer implements Proposer {
 
     /** Makes the final masks at once, since to decode every frame again would take half as long as such a small model. */
     private static FrameObjects withEmbeddings(FrameObjects found, RgbImage image, VideoInfo video) {
-        List<FrameObject> objects = new ArrayList<>();
-        for (FrameObject object : found.objects()) {
-            Embedding embedding = Appearance.of(image, BoxedMask.of(object.mask()));
-            objects.add(object.with(null, object.category(), embedding).resized(video.width(), video.height()));
-        }
+        List<FrameObject> objects = found.objects().stream()
+                .map(object -> Appearance.describe(object, object.mask(), image, video))
+                .toList();
         return new FrameObjects(found.frame(), video.width(), video.height(), objects);
     }
 
