@@ -41,9 +41,10 @@ public record RunPlan(PipelineConfig config, List<Proposer> proposers) {
     }
 
     List<Step> stepsWithWork() {
-        List<Step> steps = new ArrayList<>(config.plan().steps());
-        steps.removeAll(skipsFlow() ? List.of(Step.FLOW, Step.TOKENS) : List.of());
-        return steps;
+        List<Step> skipped = skipsFlow() ? List.of(Step.FLOW, Step.TOKENS) : List.of();
+        return config.plan().steps().stream()
+                .filter(step -> !skipped.contains(step))
+                .toList();
     }
 
     public Stream<Segmenter> segmenters() {

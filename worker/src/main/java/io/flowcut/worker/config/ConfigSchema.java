@@ -18,6 +18,8 @@ import java.util.Map;
  * configurable and documented with nothing else to do.
  */
 public final class ConfigSchema {
+    private ConfigSchema() {}
+
     /** The keys of a configuration, or of a part of it, section by section and with the values that they have there. */
     public static List<ConfigKey> keys(Record config) {
         Section section = config.getClass().getAnnotation(Section.class);
@@ -44,10 +46,6 @@ public final class ConfigSchema {
     }
 
     /** The values by section and then by name, as run.json has them. */
-    public Map<String, Map<String, Object>> sections(Record config) {
-        return sections(keys(config));
-    }
-
     public static Map<String, Map<String, Object>> sections(List<ConfigKey> keys) {
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
         for (ConfigKey key : keys) {

@@ -159,7 +159,7 @@ final class SummaryWriter {
                 warnings(result, labelled),
                 result.failures(),
                 () -> Streams.stream(labelled).map(described).iterator(),
-                new ConfigSchema().sections(config));
+                ConfigSchema.sections(ConfigSchema.keys(config)));
     }
 
     private List<FrameRange> givenCompletely(VideoInfo video) {

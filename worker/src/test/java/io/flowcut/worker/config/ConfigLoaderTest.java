@@ -165,7 +165,7 @@ class ConfigLoaderTest {
     @Test
     void sectionsShowTheEffectiveValues() {
         FlowCutConfig config = loader(Map.of()).load(Optional.empty(), List.of("ncut.tau=0.35"));
-        assertThat(new ConfigSchema().sections(config).get("ncut"))
+        assertThat(ConfigSchema.sections(ConfigSchema.keys(config)).get("ncut"))
                 .containsEntry("tau", 0.35)
                 .containsEntry("maxMasks", NcutConfig.DEFAULT.maxMasks());
     }

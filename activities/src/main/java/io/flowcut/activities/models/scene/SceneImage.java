@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.scene;
 
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Rle;
@@ -50,8 +49,7 @@ record SceneImage(
     static SceneImage of(WholeFrame frame, double scale, List<String> classes) {
         int width = scaled(frame.width(), scale);
         int height = scaled(frame.height(), scale);
-        RgbImage full = frame.image().get();
-        byte[] rgb = new Resampler(full.width(), full.height(), width, height, 3).process(full.pixels());
+        byte[] rgb = Resampler.resize(frame.image().get(), width, height).pixels();
         List<Rle> negatives = frame.negatives().stream()
                 .map(mask -> mask.resized(width, height))
                 .filter(mask -> mask.area() > 0)
