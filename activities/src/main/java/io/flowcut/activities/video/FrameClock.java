@@ -18,14 +18,9 @@ public record FrameClock(IntToDoubleFunction times, boolean isKnown, IntUnaryOpe
             new FrameClock(frame -> frame / VideoIndex.USUAL_RATE, false, frame -> frame, 1);
 
     public static FrameClock of(VideoInfo video, ArtifactStore store) {
-        IntToDoubleFunction times = VideoIndex.seconds(video, store);
-        int last = video.frames() - 1;
-        boolean known = times.applyAsDouble(last) != USUAL.seconds(last)
-                || VideoIndex.framesPerSecond(video, store).isPresent();
-        FrameClock clock =
-                new FrameClock(times, known, View.of(video, store)::at, VideoIndex.pixelAspect(video, store));
-        double interval = video.footage().frameInterval();
-        return interval > 0 ? clock.at(1 / interval) : clock;
+        VideoIndex index = RecentIndices.read(store, video.index());
+        return new FrameClock(
+                index.seconds(), index.hasTimes(), View.of(video, store)::at, VideoIndex.pixelAspect(video, store));
     }
 
     /** The same with a constant number of frames a second. */

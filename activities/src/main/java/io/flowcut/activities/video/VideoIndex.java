@@ -42,6 +42,11 @@ public sealed interface VideoIndex {
         return frame -> frame / USUAL_RATE;
     }
 
+    /** Whether {@link #seconds} come from the video, and not from {@link #USUAL_RATE}. Tables say which, and warn of the second. */
+    default boolean hasTimes() {
+        return false;
+    }
+
     /** Frames a second to play it at; empty where it does not say, and for a time-lapse. */
     default OptionalDouble rate() {
         return OptionalDouble.empty();
@@ -132,6 +137,11 @@ public sealed interface VideoIndex {
         }
 
         @Override
+        public boolean hasTimes() {
+            return seekable || rate().isPresent();
+        }
+
+        @Override
         public OptionalDouble rate() {
             LongSummaryStatistics times = Arrays.stream(timestamps).summaryStatistics();
             double units = (double) times.getMax() - times.getMin();
@@ -191,6 +201,11 @@ public sealed interface VideoIndex {
         @Override
         public IntToDoubleFunction seconds() {
             return frame -> interval > 0 ? frame * interval : frame / USUAL_RATE;
+        }
+
+        @Override
+        public boolean hasTimes() {
+            return interval > 0;
         }
 
         @Override

@@ -81,7 +81,8 @@ final class LabelOutput {
                                 Footage.SDR,
                                 false,
                                 0,
-                                0)));
+                                0,
+                                Footage.FROM_FILE)));
         return this;
     }
 

@@ -16,6 +16,8 @@ import java.util.List;
  * @param toneMapped whether HDR frames were converted to SDR
  * @param frameInterval seconds from one frame to the next, where the metadata of a TIFF stack give them; else 0
  * @param pixelSize the side of a pixel in micrometres, likewise
+ * @param timeSource {@link #FROM_FILE} where the video says when its frames were taken, and {@link #ASSUMED} where they count as 25 a
+ *     second; empty where a release probed it that did not record this
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Footage(
@@ -28,15 +30,19 @@ public record Footage(
         String hdr,
         boolean toneMapped,
         @Added double frameInterval,
-        @Added double pixelSize) {
+        @Added double pixelSize,
+        @Added String timeSource) {
 
     public static final String SDR = "none";
+    public static final String FROM_FILE = "file";
+    public static final String ASSUMED = "assumed";
 
     /** A film has thousands of subtitles, and this record travels in histories. */
     private static final int LISTED = 8;
 
     public Footage {
         overlays = overlays.stream().limit(LISTED).toList();
+        timeSource = timeSource == null ? "" : timeSource;
     }
 
     /** Something that is fixed to the frame, from the frame {@code first} to before {@code end}. */
@@ -46,6 +52,6 @@ public record Footage(
     /** Of a video that is labelled whole, and as it is. */
     public static Footage plain(int frames, int width, int height) {
         return new Footage(
-                LabelledFrames.all(frames), new Box(0, 0, width, height), false, List.of(), 1, 0, SDR, false, 0, 0);
+                LabelledFrames.all(frames), new Box(0, 0, width, height), false, List.of(), 1, 0, SDR, false, 0, 0, "");
     }
 }

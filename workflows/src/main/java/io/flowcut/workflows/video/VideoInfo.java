@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param frames number of frames, at least 1
  * @param index frame names and time stamps, as the video package writes them
  * @param distinct the frames and pixels that are worked on; empty where these are all, as they are
- * @param detected what is labelled of it, and what was detected; empty for plain footage
+ * @param detected what is labelled of it, and what was detected; empty where earlier releases found plain footage
  * @param probeSeconds the time of the probe, in its answer to the workflow; 0 everywhere else
  * @param fixedCamera the shots whose objects background subtraction has found, once the video is labelled
  */

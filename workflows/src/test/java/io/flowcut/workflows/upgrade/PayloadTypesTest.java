@@ -66,6 +66,7 @@ public class PayloadTypesTest {
             "VideoInfo.fixedCamera",
             "Footage.frameInterval",
             "Footage.pixelSize",
+            "Footage.timeSource",
             // Either an older worker cannot read the proposer's setting, or matching catches up on its stages.
             "VideoActivities$ChunksMissing.stages",
             "VideoActivities$ObjectsFound.stages",

@@ -85,13 +85,17 @@ public final class DatasetImages {
      * @param rate frames a second, where they are known otherwise; with it, neither is needed
      */
     FrameClock clock(LabelledVideo video, Optional<Double> rate) {
+        Optional<Double> ofStack = source(video)
+                .map(SourceVideo::footage)
+                .filter(footage -> footage.frameInterval() > 0)
+                .map(footage -> 1 / footage.frameInterval());
         FrameClock clock = source(video)
                 .flatMap(source -> Optional.ofNullable(recorded.get().get(video.name()))
                         .map(VideoResult::info)
                         .filter(info -> info.digest().equals(source.digest()))
-                        .or(() -> rate.isPresent() ? Optional.empty() : Optional.of(timed(source))))
+                        .or(() -> rate.or(() -> ofStack).isPresent() ? Optional.empty() : Optional.of(timed(source))))
                 .map(info -> FrameClock.of(info, storage.artifacts()))
-                .orElse(FrameClock.USUAL);
+                .orElseGet(() -> ofStack.map(FrameClock.USUAL::at).orElse(FrameClock.USUAL));
         return rate.map(clock::at).orElse(clock);
     }
 

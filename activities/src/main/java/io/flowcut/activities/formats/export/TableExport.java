@@ -143,12 +143,9 @@ final class TableExport {
 
     private MeasuredVideo measured(LabelledVideo video, DatasetImages images) {
         Optional<Footage> footage = images.source(video).map(SourceVideo::footage);
-        Optional<Double> rate = footage.map(Footage::frameInterval)
-                .filter(seconds -> seconds > 0)
-                .map(seconds -> 1 / seconds);
         Optional<Scale> own =
                 footage.map(Footage::pixelSize).filter(size -> size > 0).map(size -> new Scale(size, "um"));
-        FrameClock clock = images.clock(video, options.frameRate().or(() -> rate));
+        FrameClock clock = images.clock(video, options.frameRate());
         if (!clock.isKnown()) {
             untimed.add(video.name());
         }

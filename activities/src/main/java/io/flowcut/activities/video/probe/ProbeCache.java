@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param settled whether the files are old enough to be remembered
  */
 record ProbeCache(ArtifactStore store, String key, boolean settled) {
-    private static final String VERSION = "probe-6";
+    private static final String VERSION = "probe-7";
     private static final String INDEX = "index";
     private static final String DISTINCT = "distinct";
     private static final Duration SETTLED = Duration.ofSeconds(3);
@@ -33,8 +33,6 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
     static ProbeCache of(ArtifactStore store, Clock clock, List<Entry> files, Optional<VideoSource.Choice> choice) {
         Sha256 digest =
                 new Sha256().text(VERSION).text(choice.map(Object::toString).orElse(""));
-        // Earlier releases took every rate for constant. Their probes of all frames still hold.
-        choice.filter(one -> one.settings().fps() > 0).ifPresent(one -> digest.text("by time stamps"));
         files.forEach(digest::state);
         Instant latest = clock.instant().minus(SETTLED);
         boolean settled = files.stream()

@@ -56,9 +56,18 @@ public record VideoProber(Storage storage, Clock clock) {
         VideoInfo info(VideoSource source, ArtifactRef index, Optional<ArtifactRef> view) {
             var distinct = Optional.ofNullable(viewDigest)
                     .map(name -> new VideoInfo.Distinct(name, viewFrames, view.orElseThrow()));
-            var detected = Optional.of(footage).filter(found -> !found.equals(Footage.plain(frames, width, height)));
             return new VideoInfo(
-                    source, digest, frames, width, height, index, warnings, distinct, detected, 0, List.of());
+                    source,
+                    digest,
+                    frames,
+                    width,
+                    height,
+                    index,
+                    warnings,
+                    distinct,
+                    Optional.of(footage),
+                    0,
+                    List.of());
         }
     }
 

@@ -25,6 +25,7 @@ import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,7 +147,7 @@ class FootageTest {
                 8,
                 frame -> painted(
                         framed(0, new Box(0, 80, WIDTH, 96), 0), new Box(20 + 12 * frame, 20, 16, 16), (x, y) -> 200));
-        assertThat(probe(video, "").detected()).isEmpty();
+        assertPlain(probe(video, ""));
     }
 
     @Test
@@ -177,7 +178,7 @@ class FootageTest {
     void aSignBeforeAFixedCameraIsNoOverlay() throws Exception {
         RgbImage street = captioned(scene(WIDTH, HEIGHT, 0), CAPTION);
         Path video = video(24, frame -> painted(street, new Box(8 * frame, 40, 60, 60), (x, y) -> 3 * x));
-        assertThat(probe(video, "").detected()).isEmpty();
+        assertPlain(probe(video, ""));
     }
 
     @Test
@@ -337,5 +338,12 @@ class FootageTest {
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("\n");
+    }
+
+    private static void assertPlain(VideoInfo video) {
+        assertThat(video.footage())
+                .usingRecursiveComparison()
+                .ignoringFields("timeSource")
+                .isEqualTo(Footage.plain(video.frames(), video.width(), video.height()));
     }
 }
