@@ -8,5 +8,5 @@ for folder in sys.argv[1:]:
     for report in sorted(pathlib.Path(folder).glob("TEST-*.xml")):
         for test in ElementTree.parse(report).iter("testcase"):
             for attempt in test.findall("flakyFailure") + test.findall("flakyError"):
-                cause = " ".join((attempt.get("message") or attempt.get("type", "")).split())
+                cause = " ".join((attempt.get("message") or attempt.get("type") or "").split())
                 print(f"{test.get('classname')}#{test.get('name')}: {cause[:300]}")
