@@ -20,15 +20,22 @@ import java.util.OptionalInt;
  * <p>A record is deflated. It holds the size of the full field, then the camera's homography, then whether there is a field
  * forward, and backward. Vectors are numbers of two bytes in quarter pixels of the full field, each less its left neighbour;
  * all high bytes of a field come before the low ones.
- *
- * @param flow flow of the chunk; closed with this
  */
-public record CoarseFlow(Records flow, FramePairing pairing) implements FrameStep<CoarseFlow.Input> {
+public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
     private static final int VERSION = 3;
     /** Cells of the grid on its longer side: an eighth of 854. */
     public static final int CELLS = 107;
 
     private static final int PER_PIXEL = 4;
+
+    private final Records flow;
+    private final FramePairing pairing;
+
+    /** @param flow flow of the chunk; closed with this */
+    public CoarseFlow(Records flow, FramePairing pairing) {
+        this.flow = flow;
+        this.pairing = pairing;
+    }
 
     /** @param flow still encoded, since one thread reads and many compute */
     public record Input(int frame, byte[] flow) {}

@@ -105,8 +105,18 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
         return host.runner().run(key(proposals, chunk), chunk, segmenting, host.store(), progress);
     }
 
-    /** @param sam empty where the detections have masks; closed with this */
-    private record Detections(VideoInfo video, int tiles, Optional<BoxSegmenter> sam) implements MaskStep.Masks {
+    private static final class Detections implements MaskStep.Masks {
+        private final VideoInfo video;
+        private final int tiles;
+        private final Optional<BoxSegmenter> sam;
+
+        /** @param sam empty where the detections have masks; closed with this */
+        Detections(VideoInfo video, int tiles, Optional<BoxSegmenter> sam) {
+            this.video = video;
+            this.tiles = tiles;
+            this.sam = sam;
+        }
+
         @Override
         public Supplier<byte[]> prepare(int frame, byte[] detections, Supplier<RgbImage> decoding) {
             // There are none unless it is a key frame.

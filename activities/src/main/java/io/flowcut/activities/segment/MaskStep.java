@@ -7,12 +7,26 @@ import io.flowcut.activities.video.FrameSource;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Makes the masks of each frame from the objects that a proposer has stored.
- *
- * @param source closed with this, as are the proposals and the masks
- */
-record MaskStep(FrameSource source, Records proposals, long bytes, Masks masks) implements FrameStep<Supplier<byte[]>> {
+/** Makes the masks of each frame from the objects that a proposer has stored. */
+final class MaskStep implements FrameStep<Supplier<byte[]>> {
+    private final FrameSource source;
+    private final Records proposals;
+    private final long bytes;
+    private final Masks masks;
+
+    /** @param source closed with this, as are the proposals and the masks */
+    MaskStep(FrameSource source, Records proposals, long bytes, Masks masks) {
+        this.source = source;
+        this.proposals = proposals;
+        this.bytes = bytes;
+        this.masks = masks;
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
     interface Masks extends AutoCloseable {
         /**
          * Reads what a frame needs, and returns the work that makes its record, which any thread may do.

@@ -34,7 +34,7 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  * FLOWCUT_NCUT_TAU}, then {@code section.key=value} assignments from the command line. Every problem is a
  * {@link FlowCutException} of type Config with one line that names the key.
  */
-public record ConfigLoader(Map<String, String> environment) {
+public final class ConfigLoader {
     static final String ENVIRONMENT_PREFIX = "FLOWCUT_";
 
     /** Variables that Kubernetes sets in every pod for a service whose name begins with flowcut. */
@@ -43,6 +43,12 @@ public record ConfigLoader(Map<String, String> environment) {
 
     private static final Map<String, ConfigKey> KEYS =
             Maps.uniqueIndex(ConfigSchema.keys(FlowCutConfig.DEFAULT), ConfigKey::key);
+
+    private final Map<String, String> environment;
+
+    public ConfigLoader(Map<String, String> environment) {
+        this.environment = environment;
+    }
 
     public FlowCutConfig load(Optional<Path> file, List<String> assignments) {
         return load(Map.of(), file, assignments);
@@ -231,11 +237,5 @@ public record ConfigLoader(Map<String, String> environment) {
         }));
         throw FlowCutException.config(
                 source + ": unknown key " + name + "; did you mean " + nearest + "? (flowcut config lists all keys)");
-    }
-
-    /** The environment may hold secrets. */
-    @Override
-    public String toString() {
-        return "ConfigLoader";
     }
 }

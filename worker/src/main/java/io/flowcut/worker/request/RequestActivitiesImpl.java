@@ -41,15 +41,35 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Understands what other applications ask for.
- *
- * @param worker how this process works
- * @param environment variables to take the tracking server from
- */
-record RequestActivitiesImpl(Storage storage, FlowCutConfig worker, Map<String, String> environment)
-        implements RequestActivities {
+/** Understands what other applications ask for. */
+final class RequestActivitiesImpl implements RequestActivities {
     private static final Logger log = LoggerFactory.getLogger(RequestActivitiesImpl.class);
+
+    private final Storage storage;
+    private final FlowCutConfig worker;
+    private final Map<String, String> environment;
+
+    /**
+     * @param worker how this process works
+     * @param environment variables to take the tracking server from
+     */
+    RequestActivitiesImpl(Storage storage, FlowCutConfig worker, Map<String, String> environment) {
+        this.storage = storage;
+        this.worker = worker;
+        this.environment = environment;
+    }
+
+    Storage storage() {
+        return storage;
+    }
+
+    FlowCutConfig worker() {
+        return worker;
+    }
+
+    Map<String, String> environment() {
+        return environment;
+    }
 
     @Override
     public OpenedLabels openLabels(Object request) {
@@ -168,11 +188,5 @@ record RequestActivitiesImpl(Storage storage, FlowCutConfig worker, Map<String, 
             return new TrainingRequest(
                     name, dataset, output.uri(), config, asked.registerAs(), knowsAttributes(), Optional.empty());
         });
-    }
-
-    /** The environment may hold secrets. */
-    @Override
-    public String toString() {
-        return "RequestActivitiesImpl";
     }
 }

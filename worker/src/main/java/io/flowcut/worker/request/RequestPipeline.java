@@ -8,12 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A pipeline whose workers also understand the requests of other applications.
- *
- * @param environment variables to take the tracking server of labelling runs from
- */
-public record RequestPipeline(Pipeline pipeline, Map<String, String> environment) implements Pipeline {
+/** A pipeline whose workers also understand the requests of other applications. */
+public final class RequestPipeline implements Pipeline {
+    private final Pipeline pipeline;
+    private final Map<String, String> environment;
+
+    /** @param environment variables to take the tracking server of labelling runs from */
+    public RequestPipeline(Pipeline pipeline, Map<String, String> environment) {
+        this.pipeline = pipeline;
+        this.environment = environment;
+    }
+
     @Override
     public Steps open(Storage storage, FlowCutConfig config) {
         Steps steps = pipeline.open(storage, config);
@@ -21,11 +26,5 @@ public record RequestPipeline(Pipeline pipeline, Map<String, String> environment
         List<Object> activities = new ArrayList<>(steps.activities());
         activities.addAll(List.of(requests, new SelfTrainActivitiesImpl(requests)));
         return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
-    }
-
-    /** The environment may hold secrets. */
-    @Override
-    public String toString() {
-        return "RequestPipeline";
     }
 }

@@ -19,19 +19,39 @@ import org.eclipse.jetty.server.handler.GracefulHandler;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/**
- * Serves the review of an output folder, until it is closed.
- *
- * @param address of the page, with the token
- * @param isLoopback whether only this machine can reach it
- */
-public record ReviewServer(Storage storage, Review review, Server server, URI address, boolean isLoopback)
-        implements AutoCloseable {
+/** Serves the review of an output folder, until it is closed. */
+public final class ReviewServer implements AutoCloseable {
     /** Enough for a few tabs. Each request may hold a decoder and a frame. */
     private static final int THREADS = 16;
 
     /** For which requests may go on when the server is closed; an edit among them is saved whole. */
     private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private final Storage storage;
+    private final Review review;
+    private final Server server;
+    private final URI address;
+    private final boolean isLoopback;
+
+    /**
+     * @param address of the page, with the token
+     * @param isLoopback whether only this machine can reach it
+     */
+    private ReviewServer(Storage storage, Review review, Server server, URI address, boolean isLoopback) {
+        this.storage = storage;
+        this.review = review;
+        this.server = server;
+        this.address = address;
+        this.isLoopback = isLoopback;
+    }
+
+    public URI address() {
+        return address;
+    }
+
+    public boolean isLoopback() {
+        return isLoopback;
+    }
 
     /**
      * Opens the folder and begins to listen.
@@ -106,11 +126,5 @@ public record ReviewServer(Storage storage, Review review, Server server, URI ad
                 review) {
             LifeCycle.stop(server);
         }
-    }
-
-    /** The address holds the token. */
-    @Override
-    public String toString() {
-        return "ReviewServer";
     }
 }

@@ -25,7 +25,29 @@ record SamSessions(ModelRuntime runtime, OutlineConfig outline, ArtifactStore st
     private static final String SUGGESTED = "sam2.1-hiera-tiny";
 
     /** SAM on one video. It sees the frames of the view, since repeats share their masks. Not thread-safe. */
-    record OnVideo(VideoInfo video, View view, ClickTracker tracker) implements AutoCloseable {
+    static final class OnVideo implements AutoCloseable {
+        private final VideoInfo video;
+        private final View view;
+        private final ClickTracker tracker;
+
+        OnVideo(VideoInfo video, View view, ClickTracker tracker) {
+            this.video = video;
+            this.view = view;
+            this.tracker = tracker;
+        }
+
+        VideoInfo video() {
+            return video;
+        }
+
+        View view() {
+            return view;
+        }
+
+        ClickTracker tracker() {
+            return tracker;
+        }
+
         /** A mask in a frame of the view at the size of the video, and without the pixels that are not labelled. */
         Rle inWhole(Rle mask, int frame) {
             Rle whole = mask.resized(video.width(), video.height());

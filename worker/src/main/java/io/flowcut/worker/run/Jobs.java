@@ -40,16 +40,21 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The jobs of a Temporal service: labelling, assembling and training. A job's id is derived from what it is asked to do ({@link WorkflowIds}), so that two submissions of the same are one job.
- *
- * @param price of a worker of the GPU queue for an hour
- */
-public record Jobs(WorkflowClient client, double price) {
+/** The jobs of a Temporal service: labelling, assembling and training. A job's id is derived from what it is asked to do ({@link WorkflowIds}), so that two submissions of the same are one job. */
+public final class Jobs {
     private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
 
     /** How long a job that is started anew may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
     private static final long CANCELLATION_MINUTES = 5;
+
+    private final WorkflowClient client;
+    private final double price;
+
+    /** @param price of a worker of the GPU queue for an hour */
+    public Jobs(WorkflowClient client, double price) {
+        this.client = client;
+        this.price = price;
+    }
 
     public Jobs(WorkflowClient client) {
         this(client, 0);

@@ -39,10 +39,8 @@ import org.slf4j.LoggerFactory;
  * Where the outputs of a run go, on a disk or in S3. New outputs grow in a staging folder and come to their place when all
  * of them are finished, so that a run that fails leaves earlier output as it was. {@code run.json} goes first and comes last:
  * what lies beside one belongs to it. On one machine one run at a time works in a folder.
- *
- * @param local the folder on this machine that run.json and report.html can be read from
  */
-record RunFolder(Location root, Path local, FileChannel lock) implements AutoCloseable {
+final class RunFolder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunFolder.class);
     private static final List<String> LABEL_FILES = List.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS);
     private static final String TEMPORARY = "tmp-";
@@ -51,6 +49,25 @@ record RunFolder(Location root, Path local, FileChannel lock) implements AutoClo
 
     /** Closing any channel of a file releases the process's lock on it. So a file that is locked here is not opened again. */
     private static final Map<Path, FileChannel> LOCKS = new HashMap<>();
+
+    private final Location root;
+    private final Path local;
+    private final FileChannel lock;
+
+    /** @param local the folder on this machine that run.json and report.html can be read from */
+    private RunFolder(Location root, Path local, FileChannel lock) {
+        this.root = root;
+        this.local = local;
+        this.lock = lock;
+    }
+
+    Location root() {
+        return root;
+    }
+
+    Path local() {
+        return local;
+    }
 
     /**
      * Opens the folder, makes it where it is missing, and checks that it can be written.

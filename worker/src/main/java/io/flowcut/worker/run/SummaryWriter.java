@@ -278,7 +278,15 @@ final class SummaryWriter {
         return new Digests(inputs.hex(), annotations, outputs.digest(OutputNames.SEGMENTS), result.digest());
     }
 
-    private record CountedFrames(FrameSource frames, StepProgress progress) implements FrameSource {
+    private static final class CountedFrames implements FrameSource {
+        private final FrameSource frames;
+        private final StepProgress progress;
+
+        CountedFrames(FrameSource frames, StepProgress progress) {
+            this.frames = frames;
+            this.progress = progress;
+        }
+
         @Override
         public RgbImage read(int frame) {
             progress.finished(0);

@@ -15,16 +15,42 @@ public interface Pipeline {
      */
     Steps open(Storage storage, FlowCutConfig config);
 
-    /**
-     * The activities of a worker, with what they hold in common.
-     *
-     * @param activities an implementation of every activity interface
-     * @param hostQueue task queue of the workers that share this one's scratch folder
-     * @param check looks, before a run begins, whether this process has its models, and logs device, engine and precision; else it throws MissingModel
-     * @param release lets go of what the activities hold in common, when none of them runs any more
-     */
-    record Steps(List<Object> activities, String hostQueue, Consumer<PipelineConfig> check, Runnable release)
-            implements AutoCloseable {
+    /** The activities of a worker, with what they hold in common. */
+    final class Steps implements AutoCloseable {
+        private final List<Object> activities;
+        private final String hostQueue;
+        private final Consumer<PipelineConfig> check;
+        private final Runnable release;
+
+        /**
+         * @param activities an implementation of every activity interface
+         * @param hostQueue task queue of the workers that share this one's scratch folder
+         * @param check looks, before a run begins, whether this process has its models, and logs device, engine and precision; else it throws MissingModel
+         * @param release lets go of what the activities hold in common, when none of them runs any more
+         */
+        public Steps(List<Object> activities, String hostQueue, Consumer<PipelineConfig> check, Runnable release) {
+            this.activities = activities;
+            this.hostQueue = hostQueue;
+            this.check = check;
+            this.release = release;
+        }
+
+        public List<Object> activities() {
+            return activities;
+        }
+
+        public String hostQueue() {
+            return hostQueue;
+        }
+
+        public Consumer<PipelineConfig> check() {
+            return check;
+        }
+
+        public Runnable release() {
+            return release;
+        }
+
         @Override
         public void close() {
             release.run();

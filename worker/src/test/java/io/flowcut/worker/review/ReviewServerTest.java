@@ -351,6 +351,7 @@ class ReviewServerTest {
             String page = review.address().getPath();
             String host = "Host: review.example";
             assertThat(review.address().toString()).startsWith("https://review.example/team/");
+            assertThat(review.toString()).as("the token is a secret").doesNotContain(page);
             assertThat(status(server, page, host, "Origin: https://review.example"))
                     .isEqualTo(200);
 

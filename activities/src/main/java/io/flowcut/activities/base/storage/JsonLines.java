@@ -92,7 +92,15 @@ public final class JsonLines implements AutoCloseable {
         }
     }
 
-    public record Reader<T>(String name, MappingIterator<T> objects) implements Iterator<T>, AutoCloseable {
+    public static final class Reader<T> implements Iterator<T>, AutoCloseable {
+        private final String name;
+        private final MappingIterator<T> objects;
+
+        private Reader(String name, MappingIterator<T> objects) {
+            this.name = name;
+            this.objects = objects;
+        }
+
         @Override
         public boolean hasNext() {
             return reading(name, objects::hasNextValue);

@@ -37,8 +37,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * How S3 is reached: region, credentials by the AWS SDK's default chain, repetitions with growing pauses, and failures in
  * one line that holds no credential. Thread-safe.
  */
-record S3Connection(StorageOptions options, StorageListener listener, S3Sizes sizes, S3Client client)
-        implements AutoCloseable {
+final class S3Connection implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     /** No byte for so long means that the connection is dead. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
@@ -55,9 +54,33 @@ record S3Connection(StorageOptions options, StorageListener listener, S3Sizes si
     private static final BackoffStrategy PAUSES =
             BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(100), Duration.ofSeconds(20));
 
+    private final StorageOptions options;
+    private final StorageListener listener;
+    private final S3Sizes sizes;
+    private final S3Client client;
+
     /** Nothing is called yet. */
     S3Connection(StorageOptions options, StorageListener listener, S3Sizes sizes) {
-        this(options, listener, sizes, open(options, listener, options.retries() + 1));
+        this.options = options;
+        this.listener = listener;
+        this.sizes = sizes;
+        client = open(options, listener, options.retries() + 1);
+    }
+
+    StorageOptions options() {
+        return options;
+    }
+
+    StorageListener listener() {
+        return listener;
+    }
+
+    S3Sizes sizes() {
+        return sizes;
+    }
+
+    S3Client client() {
+        return client;
     }
 
     /** Lets an attempt at a call last as long as so many bytes may take. */

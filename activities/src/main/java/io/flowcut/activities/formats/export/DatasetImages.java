@@ -122,10 +122,32 @@ public final class DatasetImages {
         }
     }
 
-    /** @param pixelAspect width over height of a pixel */
-    record Frames(
-            IntFunction<BufferedImage> reader, DoubleSupplier perSecond, DoubleSupplier pixelAspect, Runnable closer)
-            implements AutoCloseable {
+    static final class Frames implements AutoCloseable {
+        private final IntFunction<BufferedImage> reader;
+        private final DoubleSupplier perSecond;
+        private final DoubleSupplier pixelAspect;
+        private final Runnable closer;
+
+        /** @param pixelAspect width over height of a pixel */
+        Frames(
+                IntFunction<BufferedImage> reader,
+                DoubleSupplier perSecond,
+                DoubleSupplier pixelAspect,
+                Runnable closer) {
+            this.reader = reader;
+            this.perSecond = perSecond;
+            this.pixelAspect = pixelAspect;
+            this.closer = closer;
+        }
+
+        DoubleSupplier perSecond() {
+            return perSecond;
+        }
+
+        DoubleSupplier pixelAspect() {
+            return pixelAspect;
+        }
+
         BufferedImage read(int frame) {
             return reader.apply(frame);
         }

@@ -12,28 +12,73 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.commons.lang3.math.NumberUtils;
 
-/**
- * Where the hub and its cache are, by the variables that the hub's own tools read.
- *
- * @param endpoint without a slash at its end
- * @param cache folder that all tools of this user share
- * @param token empty: none
- * @param offline the variable that allows no request; empty: requests are allowed
- * @param answerWait how long the hub may take to answer a question
- * @param dataWait how long a download may be silent
- */
-public record HubOptions(
-        URI endpoint,
-        Path cache,
-        String token,
-        String offline,
-        Duration answerWait,
-        Duration dataWait,
-        Proxies proxies) {
+/** Where the hub and its cache are, by the variables that the hub's own tools read. */
+public final class HubOptions {
     private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
     private static final String SECONDS = "10";
     /** Whoever sets more means "for ever", and Java's clock cannot count all that can be written. */
     private static final Duration LONGEST = Duration.ofDays(1);
+
+    private final URI endpoint;
+    private final Path cache;
+    private final String token;
+    private final String offline;
+    private final Duration answerWait;
+    private final Duration dataWait;
+    private final Proxies proxies;
+
+    /**
+     * @param endpoint without a slash at its end
+     * @param cache folder that all tools of this user share
+     * @param token empty: none
+     * @param offline the variable that allows no request; empty: requests are allowed
+     * @param answerWait how long the hub may take to answer a question
+     * @param dataWait how long a download may be silent
+     */
+    private HubOptions(
+            URI endpoint,
+            Path cache,
+            String token,
+            String offline,
+            Duration answerWait,
+            Duration dataWait,
+            Proxies proxies) {
+        this.endpoint = endpoint;
+        this.cache = cache;
+        this.token = token;
+        this.offline = offline;
+        this.answerWait = answerWait;
+        this.dataWait = dataWait;
+        this.proxies = proxies;
+    }
+
+    URI endpoint() {
+        return endpoint;
+    }
+
+    Path cache() {
+        return cache;
+    }
+
+    String token() {
+        return token;
+    }
+
+    String offline() {
+        return offline;
+    }
+
+    Duration answerWait() {
+        return answerWait;
+    }
+
+    Duration dataWait() {
+        return dataWait;
+    }
+
+    Proxies proxies() {
+        return proxies;
+    }
 
     /** @throws FlowCutException of type Config that names the variable whose value is not allowed */
     public static HubOptions of(Map<String, String> environment) {
@@ -51,7 +96,13 @@ public record HubOptions(
     }
 
     /** A variable that is empty counts as one that is not set. */
-    private record Variables(Map<String, String> environment) {
+    private static final class Variables {
+        private final Map<String, String> environment;
+
+        Variables(Map<String, String> environment) {
+            this.environment = environment;
+        }
+
         String get(String name, String otherwise) {
             String value = environment.getOrDefault(name, "").strip();
             return value.isEmpty() ? otherwise : value;

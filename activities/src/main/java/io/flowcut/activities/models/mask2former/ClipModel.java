@@ -19,12 +19,49 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /** A trained Mask2Former, which sees clips. */
-record ClipModel(
-        Summary summary, int height, int width, Optional<ObjectnessNetwork> objectness, Network<VideoMaskModel> network)
-        implements InstanceModel {
+final class ClipModel implements InstanceModel {
 
     /** Frames of a clip, as in training. */
     private static final int FRAMES = 2;
+
+    private final Summary summary;
+    private final int height;
+    private final int width;
+    private final Optional<ObjectnessNetwork> objectness;
+    private final Network<VideoMaskModel> network;
+
+    ClipModel(
+            Summary summary,
+            int height,
+            int width,
+            Optional<ObjectnessNetwork> objectness,
+            Network<VideoMaskModel> network) {
+        this.summary = summary;
+        this.height = height;
+        this.width = width;
+        this.objectness = objectness;
+        this.network = network;
+    }
+
+    @Override
+    public Summary summary() {
+        return summary;
+    }
+
+    @Override
+    public int height() {
+        return height;
+    }
+
+    @Override
+    public int width() {
+        return width;
+    }
+
+    @Override
+    public Optional<ObjectnessNetwork> objectness() {
+        return objectness;
+    }
 
     /** A clip, and the place in it of the frame that is predicted. */
     record Clip(int frame, ClipFrames pictures) {}

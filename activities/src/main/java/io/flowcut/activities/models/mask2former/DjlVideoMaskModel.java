@@ -20,9 +20,43 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The video mask model in DJL's PyTorch engine, in FLOAT32. Not thread-safe. */
-public record DjlVideoMaskModel(
-        int height, int width, boolean needsDescriptors, NDManager manager, VideoMaskNetwork network, ClipInput input)
-        implements VideoMaskModel {
+public final class DjlVideoMaskModel implements VideoMaskModel {
+    private final int height;
+    private final int width;
+    private final boolean needsDescriptors;
+    private final NDManager manager;
+    private final VideoMaskNetwork network;
+    private final ClipInput input;
+
+    public DjlVideoMaskModel(
+            int height,
+            int width,
+            boolean needsDescriptors,
+            NDManager manager,
+            VideoMaskNetwork network,
+            ClipInput input) {
+        this.height = height;
+        this.width = width;
+        this.needsDescriptors = needsDescriptors;
+        this.manager = manager;
+        this.network = network;
+        this.input = input;
+    }
+
+    @Override
+    public int height() {
+        return height;
+    }
+
+    @Override
+    public int width() {
+        return width;
+    }
+
+    @Override
+    public boolean needsDescriptors() {
+        return needsDescriptors;
+    }
 
     /**
      * Loads the folder that a training session exported.

@@ -6,8 +6,24 @@ import io.flowcut.workflows.video.ModelUse;
 import java.util.function.Function;
 
 /** A model of the cache, in use by one activity, which closes it. */
-public record Model<N extends AutoCloseable>(ModelFolder folder, Lease<Network<N>> lease, int threads)
-        implements AutoCloseable {
+public final class Model<N extends AutoCloseable> implements AutoCloseable {
+    private final ModelFolder folder;
+    private final Lease<Network<N>> lease;
+    private final int threads;
+
+    Model(ModelFolder folder, Lease<Network<N>> lease, int threads) {
+        this.folder = folder;
+        this.lease = lease;
+        this.threads = threads;
+    }
+
+    public ModelFolder folder() {
+        return folder;
+    }
+
+    public int threads() {
+        return threads;
+    }
 
     public ModelCard card() {
         return folder.card();

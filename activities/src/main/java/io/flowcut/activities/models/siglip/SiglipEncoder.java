@@ -13,12 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * Embeds objects and phrases with SigLIP 2.
- *
- * @param siglip closed with this
- */
-public record SiglipEncoder(Model<Siglip> siglip) implements TextEncoder {
+/** Embeds objects and phrases with SigLIP 2. */
+public final class SiglipEncoder implements TextEncoder {
     /**
      * How much a patch outside the mask counts when patches are pooled. All patches still see each other in the transformer; pooling
      * within the mask keeps a rider from getting the name of the mount.
@@ -27,6 +23,13 @@ public record SiglipEncoder(Model<Siglip> siglip) implements TextEncoder {
 
     /** Phrases whose tokens are in memory together, 200 KB each. */
     private static final int PHRASES = 256;
+
+    private final Model<Siglip> siglip;
+
+    /** @param siglip closed with this */
+    public SiglipEncoder(Model<Siglip> siglip) {
+        this.siglip = siglip;
+    }
 
     @Override
     public String identity() {

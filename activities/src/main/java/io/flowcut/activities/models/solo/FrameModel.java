@@ -30,8 +30,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * A trained model that is one ONNX graph, whose outputs are the scores, masks and classes of instances. It sees single frames.
  */
-public record FrameModel(Summary summary, int height, int width, Network<Graph> network, Masks masks)
-        implements InstanceModel {
+public final class FrameModel implements InstanceModel {
+    private final Summary summary;
+    private final int height;
+    private final int width;
+    private final Network<Graph> network;
+    private final Masks masks;
+
+    public FrameModel(Summary summary, int height, int width, Network<Graph> network, Masks masks) {
+        this.summary = summary;
+        this.height = height;
+        this.width = width;
+        this.network = network;
+        this.masks = masks;
+    }
+
+    @Override
+    public Summary summary() {
+        return summary;
+    }
+
+    @Override
+    public int height() {
+        return height;
+    }
+
+    @Override
+    public int width() {
+        return width;
+    }
 
     /** Reads the masks of one kind of graph. */
     public interface Masks {
