@@ -36,13 +36,19 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
 /** Who is trusted, and who the client is, by the variables of MLflow's clients. */
-record Certificates(Map<String, String> environment) {
+final class Certificates {
     private static final String SERVER = "MLFLOW_TRACKING_SERVER_CERT_PATH";
     private static final String CLIENT = "MLFLOW_TRACKING_CLIENT_CERT_PATH";
     private static final String INSECURE = "MLFLOW_TRACKING_INSECURE_TLS";
 
     private static final AlgorithmIdentifier RSA =
             new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE);
+
+    private final Map<String, String> environment;
+
+    Certificates(Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
+    }
 
     /**
      * Returns whether anything differs from Java's defaults.

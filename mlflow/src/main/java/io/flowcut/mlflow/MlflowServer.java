@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.mlflow.api.proto.Service.CreateExperiment;
 import org.mlflow.api.proto.Service.CreateRun;
 import org.mlflow.api.proto.Service.Metric;
@@ -31,6 +33,11 @@ import org.slf4j.LoggerFactory;
 final class MlflowServer implements AutoCloseable {
     /** Tag by which a run that was made before is found again. */
     static final String RUN_KEY_TAG = "flowcut.runKey";
+
+    /** Stands in a key between the work and the time of its start. */
+    static final String STARTED_AT = "-started-at-";
+
+    private static final Pattern TIMED_KEY = Pattern.compile("(?<work>.+)" + STARTED_AT + "(?<start>[0-9]{1,18})");
 
     /** Tag by which MLflow 3 shows an experiment's runs first, and not its traces of language models. */
     private static final String KIND_TAG = "mlflow.experimentKind";
@@ -109,9 +116,25 @@ final class MlflowServer implements AutoCloseable {
     }
 
     private Optional<Run> findRun(String experiment, String runKey) {
+        return search(experiment, runKey)
+                .or(() -> ofEarlierRelease(experiment, runKey))
+                .map(info -> new Run(info, false));
+    }
+
+    /** Earlier releases left the start out of the key. Their run is of the same work unless it had ended before that start. */
+    private Optional<RunInfo> ofEarlierRelease(String experiment, String runKey) {
+        Matcher key = TIMED_KEY.matcher(runKey);
+        if (!key.matches()) {
+            return Optional.empty();
+        }
+        long start = Long.parseLong(key.group("start"));
+        return search(experiment, key.group("work")).filter(run -> run.getEndTime() == 0 || run.getEndTime() >= start);
+    }
+
+    private Optional<RunInfo> search(String experiment, String runKey) {
         return client.searchRuns(List.of(experiment), filter(runKey), ViewType.ACTIVE_ONLY, 1).getItems().stream()
                 .findFirst()
-                .map(run -> new Run(run.getInfo(), false));
+                .map(run -> run.getInfo());
     }
 
     private static String filter(String runKey) {
@@ -120,6 +143,7 @@ final class MlflowServer implements AutoCloseable {
 
     private String ensureExperiment(String name) {
         JsonNode experiment = experiment(name).orElseGet(() -> createExperiment(name));
+        requireActive(experiment);
         String id = experiment.path("experiment_id").asText();
         if (!tags(experiment).containsKey(KIND_TAG)) {
             try {
@@ -141,13 +165,33 @@ final class MlflowServer implements AutoCloseable {
         return tags;
     }
 
-    /** Why the artifacts of an experiment's runs cannot be written, with the remedy; the experiment is made if need be. */
+    /** Why a model cannot reach an experiment's runs, with the remedy; the experiment is made if need be. */
     Optional<String> artifactTrouble(String experiment) {
         JsonNode found = experiment(experiment).orElseGet(() -> createExperiment(experiment));
         String root = found.path("artifact_location").asText();
-        return root.isEmpty() || root.startsWith(ArtifactProxy.SCHEME) || uploader.accepts(root)
-                ? Optional.empty()
-                : Optional.of(unwritable(root));
+        boolean writable = root.isEmpty() || root.startsWith(ArtifactProxy.SCHEME) || uploader.accepts(root);
+        return deleted(found)
+                .map(why -> "nothing will be logged: " + why)
+                .or(() -> writable
+                        ? Optional.empty()
+                        : Optional.of(
+                                "metrics will be logged, but the model will not be registered: " + unwritable(root)));
+    }
+
+    /** A deleted experiment keeps its name, and takes no runs. */
+    private Optional<String> deleted(JsonNode experiment) {
+        if (!experiment.path("lifecycle_stage").asText().equals("deleted")) {
+            return Optional.empty();
+        }
+        return Optional.of(connection.name() + ": the experiment "
+                + experiment.path("name").asText() + " is deleted; restore it with mlflow experiments restore -x "
+                + experiment.path("experiment_id").asText() + ", or set MLFLOW_EXPERIMENT_NAME to another name");
+    }
+
+    private void requireActive(JsonNode experiment) {
+        deleted(experiment).ifPresent(why -> {
+            throw new TrackingException(why);
+        });
     }
 
     /** An experiment keeps the artifact root that it was made with, so another option of the server alone does not help. */
@@ -158,7 +202,7 @@ final class MlflowServer implements AutoCloseable {
     }
 
     String probe(String experiment) {
-        experiment(experiment);
+        experiment(experiment).ifPresent(this::requireActive);
         return connection.name();
     }
 

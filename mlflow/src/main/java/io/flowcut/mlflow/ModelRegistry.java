@@ -3,6 +3,7 @@ package io.flowcut.mlflow;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Registered models, their versions, and the alias of the best one. */
-record ModelRegistry(RoutedClient client) {
+final class ModelRegistry {
     /** Alias of the best version. */
     static final String CHAMPION = "champion";
 
@@ -23,21 +24,30 @@ record ModelRegistry(RoutedClient client) {
     private static final String VALUE_TAG = "flowcut.value";
     private static final String JUDGED_ON_TAG = "flowcut.judgedOn";
 
-    private static final Pattern MODEL_URI =
-            Pattern.compile(ModelVersion.SCHEME + "(?<name>[^/]+)(?:@(?<alias>[^/@]+)|/(?<version>[0-9]{1,9}))");
+    private static final Pattern MODEL_URI = Pattern.compile(
+            ModelVersion.SCHEME + "(?<name>[^/]+)(?:@(?<alias>[^/@]+)|/(?<version>[0-9]{1,9})|/(?i:latest))");
     private static final Pattern RUN_URI = Pattern.compile("runs:/(?<run>[^/]+)(?<path>.*)");
 
     private static final Logger log = LoggerFactory.getLogger(ModelRegistry.class);
 
-    /** The version that {@code models:/NAME@ALIAS} or {@code models:/NAME/VERSION} names now. */
+    private final RoutedClient client;
+
+    ModelRegistry(RoutedClient client) {
+        this.client = client;
+    }
+
+    /** The version that {@code models:/NAME@ALIAS}, {@code models:/NAME/VERSION} or {@code models:/NAME/latest} names now. */
     ModelVersion find(String uri) {
         Matcher named = MODEL_URI.matcher(uri);
         if (!named.matches()) {
-            throw new TrackingException("not allowed; allowed: models:/NAME@ALIAS, models:/NAME/VERSION");
+            throw new TrackingException(
+                    "not allowed; allowed: models:/NAME@ALIAS, models:/NAME/VERSION, models:/NAME/latest");
         }
         String name = named.group("name");
-        String number =
-                named.group("alias") == null ? named.group("version") : versionOfAlias(name, named.group("alias"));
+        String number = Optional.ofNullable(named.group("alias"))
+                .map(alias -> versionOfAlias(name, alias))
+                .or(() -> Optional.ofNullable(named.group("version")))
+                .orElseGet(() -> latestVersion(name));
         var version = client.getModelVersion(name, number);
         String files = client.getModelVersionDownloadUri(name, number);
         Matcher inRun = RUN_URI.matcher(files);
@@ -46,6 +56,17 @@ record ModelRegistry(RoutedClient client) {
         }
         return new ModelVersion(
                 name, version.getVersion(), files, version.getCreationTimestamp(), training(version.getRunId()));
+    }
+
+    /** The server names the latest version of each stage. */
+    private String latestVersion(String name) {
+        return client.get("registered-models/get", Map.of("name", name))
+                .at("/registered_model/latest_versions")
+                .valueStream()
+                .map(version -> version.path("version").asLong())
+                .max(Long::compare)
+                .orElseThrow(() -> new TrackingException("this model has no version"))
+                .toString();
     }
 
     private String versionOfAlias(String name, String alias) {
@@ -88,24 +109,38 @@ record ModelRegistry(RoutedClient client) {
     /**
      * Makes a version, once for each run, and makes it the champion where it is the better one.
      *
-     * @return what was left out, and what to use instead
+     * @return what a user would not expect, and what to use instead
      */
     Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
-        ensureModel(model.name());
+        try {
+            ensureModel(model.name());
+        } catch (RefusedException e) {
+            if (!e.code().equals("INVALID_PARAMETER_VALUE")) {
+                throw e;
+            }
+            // No later push would change the name.
+            return Optional.of(notRegistered(run, model)
+                    + "; the same training with another name registers it without training again (" + e.getMessage()
+                    + ")");
+        }
         String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model));
         try {
-            if (champion(model.name()).map(present -> beats(model, present)).orElse(true)) {
-                client.post(
-                        "registered-models/alias", Map.of("name", model.name(), "alias", CHAMPION, "version", version));
-            }
-            return Optional.empty();
+            return chooseChampion(model, version);
         } catch (RefusedException e) {
             if (e.mayPass()) {
                 throw e;
             }
-            return Optional.of("the alias " + CHAMPION + " is left out; use " + ModelVersion.SCHEME + model.name() + "/"
-                    + version + " (" + e.getMessage() + ")");
+            return Optional.of(
+                    "the alias " + CHAMPION + " is left out; use " + uri(model, version) + " (" + e.getMessage() + ")");
         }
+    }
+
+    static String notRegistered(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+        return "the model is not registered; its files are in runs:/" + run.id() + "/" + model.artifactPath();
+    }
+
+    private static String uri(TrackingEvent.ModelRegistered model, String version) {
+        return ModelVersion.SCHEME + model.name() + "/" + version;
     }
 
     private void ensureModel(String name) {
@@ -115,11 +150,23 @@ record ModelRegistry(RoutedClient client) {
                 () -> client.post("registered-models/create", Map.of("name", name, "description", description)));
     }
 
+    private List<org.mlflow.api.proto.ModelRegistry.ModelVersion> versionsOf(String run) {
+        return client.searchModelVersions("run_id='" + run + "'").getItems();
+    }
+
     private Optional<String> versionOf(String run, String name) {
-        return client.searchModelVersions("run_id='" + run + "'").getItems().stream()
+        return versionsOf(run).stream()
                 .filter(version -> version.getName().equals(name))
                 .map(version -> version.getVersion())
                 .findFirst();
+    }
+
+    /** Whether a version, under any name, consists of the files in a run's folder of the model. */
+    boolean hasVersion(MlflowServer.Run run) {
+        // Without a registry, or without access to it, the run's files are still to be sent.
+        return RefusedException.unless(e -> !e.mayPass(), () -> versionsOf(run.id())).stream()
+                .flatMap(List::stream)
+                .anyMatch(version -> version.getSource().matches(".*/" + TrackingEvent.ModelRegistered.FOLDER + "/?"));
     }
 
     private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
@@ -138,18 +185,43 @@ record ModelRegistry(RoutedClient client) {
                 .asText();
     }
 
-    /** Tags of the version that has the alias. */
-    private Optional<Map<String, String>> champion(String name) {
-        return RefusedException.unless(
-                e -> NO_ALIAS.contains(e.code()), () -> MlflowServer.tags(aliased(name, CHAMPION)));
+    /** Gives a version the alias if it deserves it. Where no metrics decide that, returns a line that says so. */
+    private Optional<String> chooseChampion(TrackingEvent.ModelRegistered model, String version) {
+        Optional<JsonNode> champion = RefusedException.unless(
+                        e -> NO_ALIAS.contains(e.code()), () -> aliased(model.name(), CHAMPION))
+                .filter(found -> found.has("version"));
+        if (champion.isEmpty()) {
+            setChampion(model, version);
+            return Optional.empty();
+        }
+        long present = champion.get().path("version").asLong();
+        if (present == Long.parseLong(version)) {
+            return Optional.empty();
+        }
+        Map<String, String> tags = MlflowServer.tags(champion.get());
+        Optional<Double> toBeat = Optional.ofNullable(tags.get(VALUE_TAG)).map(Double::valueOf);
+        // A version without the tag is somebody else's, and a person chose it.
+        boolean ours = model.figure().equals(tags.get(FIGURE_TAG));
+        String alias = ModelVersion.SCHEME + model.name() + "@" + CHAMPION;
+        if (ours && toBeat.isEmpty() && Long.parseLong(version) > present) {
+            setChampion(model, version);
+            return Optional.of(alias + " is now version " + version + ", since version " + present
+                    + " was not validated; the two were not compared");
+        }
+        if (ours
+                && toBeat.isPresent()
+                && model.value().isPresent()
+                && model.judgedOn().equals(tags.get(JUDGED_ON_TAG))) {
+            if (model.value().get() > toBeat.get()) {
+                setChampion(model, version);
+            }
+            return Optional.empty();
+        }
+        return Optional.of(alias + " stays version " + present + ", since the two were not validated on the same data; "
+                + "this model is " + uri(model, version));
     }
 
-    /** Figures on other data say nothing of which model is better. */
-    private static boolean beats(TrackingEvent.ModelRegistered model, Map<String, String> champion) {
-        Optional<Double> present = Optional.ofNullable(champion.get(VALUE_TAG)).map(Double::valueOf);
-        return model.value().isPresent()
-                && model.judgedOn().equals(champion.get(JUDGED_ON_TAG))
-                && model.figure().equals(champion.get(FIGURE_TAG))
-                && present.map(value -> model.value().get() > value).orElse(true);
+    private void setChampion(TrackingEvent.ModelRegistered model, String version) {
+        client.post("registered-models/alias", Map.of("name", model.name(), "alias", CHAMPION, "version", version));
     }
 }

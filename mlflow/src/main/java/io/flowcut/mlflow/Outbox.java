@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -93,6 +95,39 @@ public final class Outbox {
                 .map(RunStarted.class::cast)
                 .reduce((earlier, later) -> later)
                 .orElseThrow(() -> new TrackingException("outbox run " + runKey + " has no start"));
+    }
+
+    /** Whether a run has an end after its last start. */
+    public boolean hasEnded(String runKey) {
+        return end(runKey).isPresent();
+    }
+
+    private Optional<RunEnded> end(String runKey) {
+        Optional<RunEnded> end = Optional.empty();
+        for (Entry entry : all(runKey)) {
+            if (entry.event() instanceof RunEnded ended) {
+                end = Optional.of(ended);
+            } else if (entry.event() instanceof RunStarted) {
+                end = Optional.empty();
+            }
+        }
+        return end;
+    }
+
+    /** Whether a later training has written its own files over those that this run names. */
+    boolean isOverwritten(String runKey) {
+        return trainedAt(runKey)
+                .filter(time -> runs().stream()
+                        .flatMap(other -> trainedAt(other).stream())
+                        .anyMatch(later -> later > time))
+                .isPresent();
+    }
+
+    /** When a run wrote the model of the output folder; empty when it wrote none. */
+    private Optional<Long> trainedAt(String runKey) {
+        boolean trained = all(runKey).stream()
+                .anyMatch(entry -> entry.event() instanceof ArtifactLogged artifact && artifact.isOfModel());
+        return trained ? end(runKey).map(RunEnded::endMillis) : Optional.empty();
     }
 
     /** Records that the server has everything up to {@code end}. */

@@ -38,7 +38,16 @@ public final class Proxies extends ProxySelector {
         this.refusal = refusal;
     }
 
-    private record Named(Proxy.Type type, HttpUrl address) {}
+    /** Its address may hold a password, which a record would print. */
+    private static final class Named {
+        private final Proxy.Type type;
+        private final HttpUrl address;
+
+        Named(Proxy.Type type, HttpUrl address) {
+            this.type = type;
+            this.address = address;
+        }
+    }
 
     /** Lets a client use these proxies. Their passwords are sent unasked, and never into a tunnel. */
     public OkHttpClient.Builder configure(OkHttpClient.Builder http) {
@@ -58,7 +67,7 @@ public final class Proxies extends ProxySelector {
 
     private Optional<Request> authorized(Request request) {
         return named(request.url())
-                .map(Named::address)
+                .map(proxy -> proxy.address)
                 .filter(proxy -> !proxy.username().isEmpty())
                 .map(proxy -> Credentials.basic(proxy.username(), proxy.password(), StandardCharsets.UTF_8))
                 .map(basic -> request.newBuilder().header(AUTHORIZATION, basic).build());
@@ -74,8 +83,8 @@ public final class Proxies extends ProxySelector {
         ProxySelector java = ProxySelector.getDefault();
         Named named = named(target).orElse(null);
         if (named != null) {
-            HttpUrl proxy = named.address();
-            return List.of(new Proxy(named.type(), InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
+            HttpUrl proxy = named.address;
+            return List.of(new Proxy(named.type, InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
         }
         return java == null || uri.getHost() == null || isExempt(target) ? List.of(Proxy.NO_PROXY) : java.select(uri);
     }

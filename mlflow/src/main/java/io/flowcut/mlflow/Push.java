@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,10 +73,13 @@ final class Push {
         RunStarted started = outbox.started(runKey);
         MlflowServer.Run run = ensureRun(runKey, started);
         pages.put(runKey, server.page(run));
+        Predicate<TrackingEvent> skipped = skipped(runKey, run, started);
         List<TrackingEvent> putBack = new ArrayList<>();
         for (Outbox.Entry entry : outbox.pending(runKey)) {
             alive.run();
-            if (putBack.stream().anyMatch(earlier -> waitsFor(entry.event(), earlier))
+            if (skipped.test(entry.event())) {
+                outbox.markSent(runKey, entry.end());
+            } else if (putBack.stream().anyMatch(earlier -> waitsFor(entry.event(), earlier))
                     || !sent(run, started, entry.event())) {
                 putBack.add(entry.event());
                 outbox.putBack(runKey, entry);
@@ -84,6 +88,20 @@ final class Push {
                 events++;
             }
         }
+    }
+
+    /** The events that are never sent: a version consists of the files of its own training, and these do not change. */
+    private Predicate<TrackingEvent> skipped(String runKey, MlflowServer.Run run, RunStarted started) {
+        Predicate<TrackingEvent> ofFiles = event -> event instanceof ArtifactLogged || event instanceof ModelRegistered;
+        List<TrackingEvent> pending =
+                outbox.pending(runKey).stream().map(Outbox.Entry::event).toList();
+        if (pending.stream().anyMatch(ofFiles) && outbox.isOverwritten(runKey)) {
+            leftOut.add("the files and the model of an earlier run (" + started.name()
+                    + ") are left out, since a later training into the same folder has replaced them");
+            return ofFiles;
+        }
+        Predicate<TrackingEvent> ofModel = event -> event instanceof ArtifactLogged artifact && artifact.isOfModel();
+        return pending.stream().anyMatch(ofModel) && server.registry().hasVersion(run) ? ofModel : event -> false;
     }
 
     /** The run on the server; it is made where it is not there yet, and goes on there where it has no end here after its last start. */
@@ -99,11 +117,7 @@ final class Push {
         if (outbox.pending(runKey).stream().anyMatch(entry -> entry.event() instanceof RunStarted)) {
             server.describe(run, started, parent);
         }
-        boolean ended = false;
-        for (Outbox.Entry entry : outbox.all(runKey)) {
-            ended = entry.event() instanceof RunEnded || (ended && !(entry.event() instanceof RunStarted));
-        }
-        if (!ended) {
+        if (!outbox.hasEnded(runKey)) {
             server.reopenRun(run);
         }
         return run;
@@ -142,8 +156,7 @@ final class Push {
     /** What to use in place of an event that a run can do without; empty for the others. */
     private static Optional<String> instead(MlflowServer.Run run, TrackingEvent event) {
         if (event instanceof ModelRegistered model) {
-            return Optional.of(
-                    "the model is not registered; its files are in runs:/" + run.id() + "/" + model.artifactPath());
+            return Optional.of(ModelRegistry.notRegistered(run, model));
         }
         return event instanceof DatasetLogged dataset
                 ? Optional.of("the dataset is left out of the run's inputs; it is in " + dataset.source())

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param pages page of each run that was sent, by the run's key in the outbox
  * @param events number of events that were sent
  * @param troubles what was not sent and why, a line each; it stays in the outbox
- * @param leftOut what the server does not offer and what to use instead, a line each; no later push tries it again
+ * @param leftOut what was not done as a user would expect and what to use instead, a line each; no later push tries it again
  */
 public record Pushed(Map<String, String> pages, int events, List<String> troubles, List<String> leftOut) {
     public static final Pushed NOTHING = new Pushed(Map.of(), 0, List.of(), List.of());

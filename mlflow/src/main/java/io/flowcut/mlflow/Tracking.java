@@ -35,18 +35,23 @@ public final class Tracking {
         return environment.getOrDefault("MLFLOW_EXPERIMENT_NAME", "flowcut");
     }
 
+    /** The key of a run whose work may be done more than once, each time as a run of its own. */
+    public static String runKey(String work, long startMillis) {
+        return work + MlflowServer.STARTED_AT + startMillis;
+    }
+
     /**
      * Asks the server for the experiment, which need not exist, and changes nothing there.
      *
      * @return its address without credentials
-     * @throws TrackingException when it does not answer, or refuses
+     * @throws TrackingException when it does not answer, or refuses, or the experiment is deleted
      */
     public String probe() {
         return ask(environment, server -> server.probe(experiment()));
     }
 
     /**
-     * Why the server's runs cannot have artifacts, with the remedy. The experiment is made where it does not exist, since only
+     * Why the model of a training will not reach the server, with the remedy. The experiment is made where it does not exist, since only
      * then the server says where its artifacts lie.
      *
      * @throws TrackingException when the server refuses, or does not answer within a few seconds
@@ -60,7 +65,7 @@ public final class Tracking {
     /**
      * The version that a URI names now.
      *
-     * @param uri {@code models:/NAME@ALIAS} or {@code models:/NAME/VERSION}
+     * @param uri {@code models:/NAME@ALIAS}, {@code models:/NAME/VERSION} or {@code models:/NAME/latest}
      * @throws TrackingException when there is none, or the server does not answer
      */
     public ModelVersion findModel(String uri) {

@@ -73,7 +73,12 @@ public sealed interface TrackingEvent {
      * @param file absolute path, or URI in an output folder; read when the event is sent
      * @param artifactPath path in the run's artifacts, with forward slashes
      */
-    record ArtifactLogged(String file, String artifactPath) implements TrackingEvent {}
+    record ArtifactLogged(String file, String artifactPath) implements TrackingEvent {
+        /** Whether it is a file of a trained model. */
+        boolean isOfModel() {
+            return artifactPath.startsWith(ModelRegistered.FOLDER + "/");
+        }
+    }
 
     /**
      * A dataset that the run reads or makes, as MLflow shows it among the run's datasets.
@@ -88,8 +93,8 @@ public sealed interface TrackingEvent {
             implements TrackingEvent {}
 
     /**
-     * A version of a registered model, made of artifacts of the run. It becomes the champion when there is none, or when
-     * its figure is higher than the champion's on the same data.
+     * A version of a registered model, made of artifacts of the run. It becomes the champion when there is none, when the
+     * champion was not judged, or when its figure is higher than the champion's on the same data.
      *
      * @param name name of the registered model; made when it is not there
      * @param artifactPath folder in the run's artifacts that holds the model, MLmodel included
@@ -107,6 +112,9 @@ public sealed interface TrackingEvent {
             String judgedOn,
             Map<String, String> tags)
             implements TrackingEvent {
+        /** The folder of a training's model, in its output and among the artifacts of its run. */
+        public static final String FOLDER = "model";
+
         public ModelRegistered {
             tags = Map.copyOf(tags);
         }

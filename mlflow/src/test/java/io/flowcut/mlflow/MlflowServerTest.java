@@ -2,6 +2,7 @@ package io.flowcut.mlflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
@@ -176,6 +177,100 @@ class MlflowServerTest {
         assertThat(versions)
                 .allSatisfy(
                         version -> assertThat(version.get("source").asText()).endsWith("/model"));
+    }
+
+    /** Appends a training that has written a model into the output folder. */
+    private Outbox trained(String key, long start, String weights, String name, Optional<Double> value)
+            throws Exception {
+        Path file = Files.createDirectories(folder.resolve("model")).resolve("weights");
+        Outbox outbox = new Outbox(folder.resolve(".flowcut/tracking"));
+        outbox.append(key, new RunStarted(folder.getFileName().toString(), key, start, Map.of(), Map.of()));
+        outbox.append(key, new ArtifactLogged(Files.writeString(file, weights).toString(), "model/weights"));
+        outbox.append(key, new TrackingEvent.ModelRegistered(name, "model", "", "AP", value, "data", Map.of()));
+        outbox.append(key, new RunEnded(Status.FINISHED, start + 10));
+        return outbox;
+    }
+
+    private String weightsOf(String uri) throws Exception {
+        Path copy = Files.createTempDirectory(folder, "copy");
+        tracking("any").download(tracking("any").findModel(uri), copy);
+        return Files.readString(copy.resolve("weights"));
+    }
+
+    @Test
+    void aChampionWithoutValidationGivesWayAndWhatMetricsDoNotDecideIsSaid() throws Exception {
+        assertThat(push(trained("a", 100, "a", "heir", Optional.empty())).leftOut())
+                .isEmpty();
+        assertThat(push(trained("b", 200, "b", "heir", Optional.empty())).leftOut())
+                .singleElement(STRING)
+                .contains("is now version 2", "not validated");
+        push(trained("a", 300, "a", "heir", Optional.empty()));
+        assertThat(weightsOf("models:/heir@champion")).isEqualTo("b");
+
+        push(trained("c", 400, "c", "heir", Optional.of(0.1)));
+        assertThat(push(trained("d", 500, "d", "heir", Optional.empty())).leftOut())
+                .singleElement(STRING)
+                .contains("stays version 3", "models:/heir/4");
+        assertThat(weightsOf("models:/heir@champion")).isEqualTo("c");
+        assertThat(weightsOf("models:/heir/latest")).isEqualTo("d");
+    }
+
+    @Test
+    void aVersionKeepsItsFilesAlsoWhereAnEarlierReleaseRegisteredIt() throws Exception {
+        push(trained("work", 100, "first", "kept", Optional.empty()));
+        assertThat(push(trained(Tracking.runKey("work", 100), 100, "exported again", "kept", Optional.empty()))
+                        .trouble())
+                .isEmpty();
+        assertThat(mlflow.runs(folder.getFileName().toString())).hasSize(1);
+
+        push(trained(Tracking.runKey("work", 200), 200, "second", "kept", Optional.empty()));
+        assertThat(weightsOf("models:/kept/1")).isEqualTo("first");
+        assertThat(weightsOf("models:/kept/2")).isEqualTo("second");
+    }
+
+    @Test
+    void aTrainingThatWasWrittenOverBeforeItsPushIsNotRegisteredWithTheFilesOfTheNext() throws Exception {
+        trained("earlier", 100, "first", "offline", Optional.of(0.9));
+        Pushed pushed = push(trained("later", 200, "second", "offline", Optional.of(0.1)));
+        assertThat(pushed.trouble()).isEmpty();
+        assertThat(pushed.leftOut()).singleElement(STRING).contains("earlier", "replaced");
+        assertThat(tracking("any")
+                        .findModel("models:/offline/1")
+                        .run()
+                        .orElseThrow()
+                        .key())
+                .isEqualTo("later");
+    }
+
+    @Test
+    void aNameThatTheRegistryRefusesDoesNotBlockTheOutbox() throws Exception {
+        for (String name : List.of("team/model", "model:1", ".", "..a", " ")) {
+            assertThat(ModelVersion.nameTrouble(name)).isPresent();
+            Outbox outbox = trained("named", 100, "weights", name, Optional.empty());
+            Pushed pushed = push(outbox);
+            assertThat(pushed.trouble()).isEmpty();
+            assertThat(pushed.leftOut()).singleElement(STRING).contains("not registered", "runs:/");
+            assertThat(outbox.pending("named")).isEmpty();
+        }
+        String odd = ".my model@ü";
+        assertThat(ModelVersion.nameTrouble(odd)).isEmpty();
+        push(trained("named", 100, "weights", odd, Optional.empty()));
+        assertThat(weightsOf("models:/" + odd + "/1")).isEqualTo("weights");
+    }
+
+    @Test
+    void aDeletedExperimentIsNamedWithItsRemedyAndItsRunsWait() throws Exception {
+        String name = folder.getFileName().toString();
+        String id = mlflow.post("/api/2.0/mlflow/experiments/create", "{\"name\":\"" + name + "\"}")
+                .toString();
+        mlflow.post("/api/2.0/mlflow/experiments/delete", id);
+        Outbox outbox = trained("waits", 100, "weights", "restored", Optional.empty());
+        assertThatThrownBy(tracking(name)::probe).hasMessageContainingAll("is deleted", "restore");
+        assertThat(tracking(name).artifactTrouble().orElseThrow()).contains("nothing will be logged", "is deleted");
+        assertThat(push(outbox).trouble().orElseThrow()).contains("is deleted");
+
+        mlflow.post("/api/2.0/mlflow/experiments/restore", id);
+        assertThat(push(outbox).trouble()).isEmpty();
     }
 
     /** As of a server with --no-serve-artifacts: what the client has to write itself. */

@@ -12,6 +12,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameSt
 import static com.tngtech.archunit.lang.conditions.ArchConditions.transitivelyDependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,6 +89,19 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.temporal..", "org.bytedeco..")
             .allowEmptyShould(true);
+
+    /** A record prints all that it holds. */
+    @ArchTest
+    static final ArchRule noRecordOfTrackingHoldsASecretOrAConnection = noFields()
+            .that()
+            .areDeclaredInClassesThat(
+                    resideInAnyPackage("io.flowcut.mlflow..", "..experiments..").and(JavaClass.Predicates.RECORDS))
+            .should()
+            .haveName("environment")
+            .orShould()
+            .haveRawType(resideInAnyPackage("okhttp3..", "org.mlflow.tracking.creds..")
+                    .or(simpleName("RoutedClient"))
+                    .or(simpleName("ServerConnection")));
 
     @ArchTest
     static final ArchRule workflowsDependOnTheTemporalSdkAlone = classes()

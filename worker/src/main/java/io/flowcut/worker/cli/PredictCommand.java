@@ -32,7 +32,7 @@ final class PredictCommand extends LabelCommand {
             required = true,
             description =
                     "The model: a folder that flowcut train wrote, s3://bucket/prefix, a name in the model cache, or"
-                            + " models:/NAME@ALIAS or models:/NAME/VERSION in MLflow's registry.")
+                            + " models:/NAME@ALIAS, models:/NAME/VERSION or models:/NAME/latest in MLflow's registry.")
     private String model;
 
     @Override

@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Submissions;
@@ -68,6 +69,7 @@ final class SelfTrainCommand extends BaseCommand {
     @Override
     public Integer call() {
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
+        RegisteredModels.checkName("--register", model);
         var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig loaded = loadWithModel(config, videos.settings(), storage -> Job.store(storage, out));
         require(

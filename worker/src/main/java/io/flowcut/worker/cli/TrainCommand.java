@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.Preset;
+import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Submissions;
@@ -89,8 +90,9 @@ final class TrainCommand extends BaseCommand {
         settings.training().checkSizes();
         Location folder = Location.of(JobOutput.of(out).uri());
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
-        Job.Kind<TrainingResult> job = Submissions.training(
-                data, name == null ? folderName : name, Optional.of(register).filter(model -> !model.isBlank()));
+        Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
+        RegisteredModels.checkName("--register", model);
+        Job.Kind<TrainingResult> job = Submissions.training(data, name == null ? folderName : name, model);
         tracking().artifactTrouble().ifPresent(this::note);
         TrainingResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
         output.report(terminal(), json(result), () -> {

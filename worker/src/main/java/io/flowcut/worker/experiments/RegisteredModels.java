@@ -59,6 +59,18 @@ public final class RegisteredModels {
         }
     }
 
+    /**
+     * Refuses a name before the training, since the registry would refuse it only afterwards.
+     *
+     * @param option where the user gave it
+     * @throws FlowCutException of type Config when it is not allowed
+     */
+    public static void checkName(String option, Optional<String> name) {
+        name.flatMap(ModelVersion::nameTrouble).ifPresent(trouble -> {
+            throw FlowCutException.config(option + ": " + trouble);
+        });
+    }
+
     /** Brings all files of a version into the store, unless they are there; returns their folder. */
     public String fetch(ModelVersion model, Storage storage) {
         FileSystem files = storage.files();

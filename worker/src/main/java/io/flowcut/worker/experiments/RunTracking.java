@@ -229,7 +229,7 @@ public final class RunTracking {
     public Optional<String> artifactTrouble() {
         try {
             Optional<String> trouble = tracking.hasServer() ? tracking.artifactTrouble() : Optional.empty();
-            return trouble.map(why -> "tracking: metrics will be logged, but the model will not be registered: " + why);
+            return trouble.map(why -> "tracking: " + why);
         } catch (TrackingException e) {
             // The training does not need the server, and says at its end what could not be sent.
             log.info("the artifact root is not known: {}", e.getMessage());

@@ -4,14 +4,10 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.TrackedFiles;
-import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.training.experiments.OutputOutbox;
-import io.flowcut.activities.training.experiments.TrainingTracker;
-import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
-import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
@@ -23,7 +19,6 @@ import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
-import io.flowcut.workflows.training.TrainingData;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,26 +73,16 @@ public final class SelfTrainingRun {
         } else {
             nestFinished(outbox, reached.finished().get());
         }
-        Optional<RunEnded> end = reached.state() == Stage.RUNNING
-                ? Optional.empty()
-                : Optional.of(new RunEnded(Status.valueOf(reached.state().name()), System.currentTimeMillis()));
-        if (reached.finished().equals(Optional.of(SelfTrainStage.ASSEMBLE)) && tracking.hasServer()) {
-            // A training shows its curves while it runs, and leaves no outbox if it fails.
-            TrainingData data = new DatasetReader(new LabelFiles(files))
-                    .read(stages.training().dataset());
-            LinkedRun training = TrainingTracker.run(stages.training(), data, tracking.experiment());
-            nest(outbox, training, System.currentTimeMillis(), end);
-        }
         reached.changes().ifPresent(counts -> {
             Map<String, Double> metrics = RunTracking.fields(counts);
             outbox.append(key, new MetricsLogged(Evaluation.points("comparison", metrics, outbox.events(key))));
             outbox.appendFile(key, OutputNames.COMPARISON);
         });
-        end.ifPresent(ended -> {
+        if (reached.state() != Stage.RUNNING) {
             // An empty cause clears that of an earlier attempt.
             outbox.append(key, new TagsSet(Map.of("flowcut.failure", reached.cause())));
-            outbox.append(key, ended);
-        });
+            outbox.append(key, new RunEnded(Status.valueOf(reached.state().name()), System.currentTimeMillis()));
+        }
     }
 
     private void nestFinished(OutputOutbox outbox, SelfTrainStage stage) {
@@ -105,19 +90,15 @@ public final class SelfTrainingRun {
             own.lastRun(Map.of()).ifPresent(run -> {
                 List<TrackingEvent> events = own.events(run.key());
                 long start = last(RunStarted.class, events).orElseThrow().startMillis();
-                nest(outbox, run, start, last(RunEnded.class, events));
+                Optional<String> parent = Optional.of(stages.job());
+                outbox.append(
+                        run.key(), new RunStarted(run.experiment(), run.name(), start, Map.of(), Map.of(), parent));
+                last(RunEnded.class, events).ifPresent(ended -> outbox.append(run.key(), ended));
             });
         }
     }
 
     private static <E> Optional<E> last(Class<E> type, List<TrackingEvent> events) {
         return events.stream().filter(type::isInstance).map(type::cast).reduce((earlier, later) -> later);
-    }
-
-    /** @param end without one, the push says that the run goes on */
-    private void nest(OutputOutbox outbox, LinkedRun run, long start, Optional<RunEnded> end) {
-        Optional<String> parent = Optional.of(stages.job());
-        outbox.append(run.key(), new RunStarted(run.experiment(), run.name(), start, Map.of(), Map.of(), parent));
-        end.ifPresent(ended -> outbox.append(run.key(), ended));
     }
 }

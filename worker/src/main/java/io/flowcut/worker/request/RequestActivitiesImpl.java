@@ -179,6 +179,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     public TrainingRequest openTraining(Object request) {
         return ActivityBoundary.call(progress -> {
             TrainRequest asked = RequestReader.read(request, TrainRequest.class);
+            RegisteredModels.checkName("registerAs", asked.registerAs());
             JobOutput output = place(asked.output());
             new RunTracking(environment).artifactTrouble().ifPresent(log::warn);
             String name = asked.name().orElseGet(output::name);

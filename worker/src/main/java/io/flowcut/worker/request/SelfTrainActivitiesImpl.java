@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelComparison;
@@ -73,6 +74,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         FlowCutConfig config = ConfigLoader.ofRequest(
                 request.settings(), PipelineConfig.DEFAULT, AssemblyConfig.DEFAULT, TrainingConfig.DEFAULT);
         config.training().checkSizes();
+        RegisteredModels.checkName("registerAs", request.registerAs());
         Map<String, Object> settings = ConfigLoader.asRequest(config);
         JobOutput output = RequestActivitiesImpl.place(request.output());
         String name = request.name().orElseGet(output::name);

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.testing.FakeTraining;
+import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.RealMlflow;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.worker.training.TrainingProgram.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -187,6 +191,38 @@ class TrainCommandTest {
         assertThat(killed.get(1).at("/metrics/train~1loss")).hasSize(STEPS / 5 + 1);
     }
 
+    /** MLflow lets a client write over the files of a version. */
+    @Test
+    void otherStartingWeightsOrALostStoreMakeAnotherRunAndVersion() throws Exception {
+        FakeTraining training = new FakeTraining();
+        List<String> arguments = train("anew", "anew", "--set", "network.weights=/models/start");
+        for (String digest : List.of("a", "b", "b")) {
+            training.weights = () -> Optional.of(digest.repeat(64));
+            lastLine(run("anew", mlflow.uri(), training, arguments));
+        }
+        assertThat(versions("anew").findValuesAsText("source")).hasSize(2).doesNotHaveDuplicates();
+
+        Files.move(folder.resolve("anew"), folder.resolve("earlier"));
+        lastLine(run("anew", mlflow.uri(), training, arguments));
+        assertThat(versions("anew").findValuesAsText("source")).hasSize(3).doesNotHaveDuplicates();
+        assertThat(mlflow.runs("anew").findValuesAsText("status")).hasSize(6).containsOnly("FINISHED");
+    }
+
+    private static JsonNode versions(String model) throws Exception {
+        return mlflow.get("/api/2.0/mlflow/model-versions/search?filter=name%3D%27" + model + "%27");
+    }
+
+    @Test
+    void aNameThatTheRegistryRefusesIsRefusedBeforeTheTraining() {
+        FakeTraining training = new FakeTraining();
+        for (String name : List.of("team/model", "model:1", "..")) {
+            Run refused = run("named", mlflow.uri(), training, train("named", name));
+            assertThat(refused.exitCode()).isEqualTo(2);
+            assertThat(refused.err()).contains("--register", name, "is not allowed");
+        }
+        assertThat(training.steps.get()).isZero();
+    }
+
     @Test
     void aServerThatIsAwayStopsNothingAndIsToldLater() throws Exception {
         FakeTraining training = new FakeTraining();
@@ -216,6 +252,25 @@ class TrainCommandTest {
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.err()).contains("training diverged: step 150").contains("training.learningRate");
         assertThat(folder.resolve("diverged").resolve("model")).doesNotExist();
+    }
+
+    @Test
+    void aTrainingThatFailsIsNestedInTheSelfTrainingAroundIt() throws Exception {
+        new Outbox(folder.resolve(OutputNames.TRACKING))
+                .append("loop", new RunStarted("around", "self-train", 1, Map.of(), Map.of()));
+        Files.writeString(folder.resolve(OutputNames.SELF_TRAINING), "loop");
+        FakeTraining training = new FakeTraining();
+        training.alwaysBad = step -> true;
+        assertThat(run("around", mlflow.uri(), training, train("training", "around"))
+                        .exitCode())
+                .isEqualTo(1);
+        JsonNode runs = mlflow.runs("around");
+        assertThat(runs.findValuesAsText("status")).containsExactly("RUNNING", "FAILED", "FAILED");
+        assertThat(runs.valueStream()
+                        .filter(run -> run.at("/data/tags")
+                                .findValuesAsText("value")
+                                .contains(runs.at("/0/info/run_id").asText())))
+                .hasSize(1);
     }
 
     @Test

@@ -3,16 +3,19 @@ package io.flowcut.activities.training.experiments;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
+import com.google.common.io.Resources;
 import com.google.common.primitives.Bytes;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.scene.SceneGraph;
 import io.flowcut.activities.models.solo.SoloGraph;
 import io.flowcut.activities.models.solo.SoloHead;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.training.RoundResult;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,7 +25,7 @@ import java.util.Locale;
 
 /**
  * What MLflow's clients need beside a trained model: the file MLmodel (JSON, which is YAML as well) with flavours and signature, an example
- * of the input, and the Python environment that serves it. Only FlowCut runs a Mask2Former, so that has the flavour {@code flowcut} alone.
+ * of the input, and the Python environment that serves it. A Mask2Former is no ONNX file, so it brings the Python module that runs it.
  *
  * @param classes those of the dataset
  */
@@ -34,22 +37,38 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
     private static final String CONDA = "conda.yaml";
     private static final String PYTHON = "3.12";
 
+    private static final String CODE = "code";
+    private static final String LOADER = "flowcut_mask2former";
+
     /** Older releases of ONNX and its runtime lack operators of the graph. */
-    private static final List<String> PACKAGES = List.of("mlflow", "onnx>=1.15", "onnxruntime>=1.17");
+    private static final List<String> GRAPH_PACKAGES = List.of("mlflow", "onnx>=1.15", "onnxruntime>=1.17");
+
+    private static final List<String> LOADER_PACKAGES =
+            List.of("mlflow", "onnxruntime>=1.17", "opencv-python-headless>=4.8", "safetensors>=0.4");
 
     private static final int ANY = -1;
 
     /** @param clip its first frame becomes the example */
     void write(OutputFolder output, TrainingClip clip) {
         output.write("model/" + EXAMPLE, example(clip));
-        if (network.exportsGraph()) {
-            write(output, REQUIREMENTS, String.join("\n", PACKAGES));
-            String virtualenv = "python: '%s'\nbuild_dependencies: [pip]\ndependencies: [-r %s]";
-            write(output, VIRTUALENV, virtualenv.formatted(PYTHON, REQUIREMENTS));
-            String conda = "name: flowcut\nchannels: [conda-forge]\ndependencies: [python=%s, pip, {pip: [%s]}]";
-            write(output, CONDA, conda.formatted(PYTHON, String.join(", ", PACKAGES)));
+        List<String> packages = network.exportsGraph() ? GRAPH_PACKAGES : LOADER_PACKAGES;
+        write(output, REQUIREMENTS, String.join("\n", packages));
+        String virtualenv = "python: '%s'\nbuild_dependencies: [pip]\ndependencies: [-r %s]";
+        write(output, VIRTUALENV, virtualenv.formatted(PYTHON, REQUIREMENTS));
+        String conda = "name: flowcut\nchannels: [conda-forge]\ndependencies: [python=%s, pip, {pip: [%s]}]";
+        write(output, CONDA, conda.formatted(PYTHON, String.join(", ", packages)));
+        if (!network.exportsGraph()) {
+            writeLoader(output);
         }
         write(output, FILE, mlModel().toPrettyString());
+    }
+
+    private void writeLoader(OutputFolder output) {
+        URL loader = Resources.getResource(MlflowModel.class, "/mlflow/" + LOADER + ".py");
+        output.write("model/" + CODE + "/" + LOADER + ".py", out -> Resources.copy(loader, out));
+        if (network.look()) {
+            output.write("model/objectness.onnx", ShippedModel.OBJECTNESS.read());
+        }
     }
 
     private static void write(OutputFolder output, String name, String text) {
@@ -65,13 +84,19 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
                 .put("step", round.model().step());
         DateTimeFormatter time = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
         model.put("utc_time_created", time.withZone(ZoneOffset.UTC).format(Instant.ofEpochMilli(round.endedMillis())));
+        ObjectNode function =
+                model.withObject("flavors").putObject("python_function").put("python_version", PYTHON);
+        function.putObject("env").put("virtualenv", VIRTUALENV).put("conda", CONDA);
         ArrayNode inputs = Json.COMPACT.createArrayNode();
+        // Without a name, MLflow takes the frames as a plain array.
+        tensor(inputs, "uint8", ANY, ANY, ANY, 3);
         ArrayNode outputs = Json.COMPACT.createArrayNode();
         if (network.exportsGraph()) {
-            describeGraph(model, inputs, outputs);
+            function.put("loader_module", "mlflow.onnx").put("data", ModelDescription.GRAPH);
+            describeGraph(model, outputs);
         } else {
+            function.put("loader_module", LOADER).put("code", CODE);
             int stride = network.fineMasks() ? 2 : 4;
-            tensor(inputs, "uint8", ANY, network.height(), network.width(), 3);
             tensor(outputs, "float32", network.queries()).put("name", "scores");
             tensor(outputs, "float32", network.queries(), ANY, network.height() / stride, network.width() / stride)
                     .put("name", "maskLogits");
@@ -87,20 +112,10 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
         return model;
     }
 
-    private void describeGraph(ObjectNode model, ArrayNode inputs, ArrayNode outputs) {
-        ObjectNode flavors = model.withObject("flavors");
-        flavors.putObject("onnx").put("data", ModelDescription.GRAPH);
-        flavors.putObject("python_function")
-                .put("loader_module", "mlflow.onnx")
-                .put("data", ModelDescription.GRAPH)
-                .put("python_version", PYTHON)
-                .putObject("env")
-                .put("virtualenv", VIRTUALENV)
-                .put("conda", CONDA);
+    private void describeGraph(ObjectNode model, ArrayNode outputs) {
+        model.withObject("flavors").putObject("onnx").put("data", ModelDescription.GRAPH);
         model.putObject("metadata").set(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes));
         int instances = network.ofScene() ? network.queries() : SoloGraph.instances(network);
-        // Without a name, MLflow takes the frames as a plain array.
-        tensor(inputs, "uint8", ANY, ANY, ANY, 3);
         tensor(outputs, "float32", ANY, instances).put("name", SoloGraph.SCORES);
         if (network.ofScene()) {
             tensor(outputs, "float32", ANY, ANY, ANY).put("name", SceneGraph.LABELS);

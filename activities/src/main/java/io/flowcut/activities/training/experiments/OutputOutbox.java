@@ -11,6 +11,7 @@ import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -127,6 +128,13 @@ public final class OutputOutbox implements AutoCloseable {
             log.warn("tracking: no link to the run of {}: {}", folder, e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** The start of a run that has not ended; empty when it has, or is not here. */
+    Optional<RunStarted> atWork(String runKey) {
+        return Optional.of(runKey)
+                .filter(key -> outbox.runs().contains(key) && !outbox.hasEnded(key))
+                .map(outbox::started);
     }
 
     /** All events of a run, sent or not. */

@@ -5,8 +5,8 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
 import io.flowcut.activities.training.run.Curve;
+import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
-import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
@@ -16,6 +16,7 @@ import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.RoundResult;
@@ -38,19 +39,41 @@ import java.util.TreeMap;
  * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
  * request and the store alone, so that it may be told again and again.
  *
- * @param run that of the whole training
+ * @param parent key of the run that the training is nested in
  * @param columns those of the dataset, a JSON array; labels of a later round have those of the first
  */
 record TrainingEvents(
         TrackingRequest request,
-        LinkedRun run,
+        String experiment,
+        Optional<String> parent,
         WorkflowRun workflow,
         TrackingServer server,
         ArtifactStore store,
         String columns) {
 
+    private static final int DIGEST_DIGITS = 12;
+
     private TrainingState state() {
         return request.training().resumeFrom().orElseThrow();
+    }
+
+    /**
+     * The key of the training's run. It holds the time of the start, which the checkpoints keep. So a training that resumes or reuses them has its
+     * run again, and one that starts anew, as from other weights under the same name, has another. The workflow's id would not do, for an
+     * application may use one id for many requests.
+     */
+    String key() {
+        return Tracking.runKey(work(), state().begunMillis());
+    }
+
+    private String work() {
+        return WorkflowIds.training(request.training()) + "-"
+                + state().first().digest().substring(0, DIGEST_DIGITS);
+    }
+
+    private String name() {
+        TrainingData data = state().first();
+        return "train " + request.training().name() + ": " + data.name() + ", " + data.segments() + " segments";
     }
 
     private RunStarted started() {
@@ -65,7 +88,7 @@ record TrainingEvents(
         String note =
                 "Training of a video instance segmentation model by FlowCut. Temporal workflow %s, namespace `%s`.";
         tags.put("mlflow.note.content", note.formatted(link, workflow.namespace()));
-        return new RunStarted(run.experiment(), run.name(), state().begunMillis(), params(), tags);
+        return new RunStarted(experiment, name(), state().begunMillis(), params(), tags, parent);
     }
 
     private Map<String, String> tags(TrainingData data) {
@@ -95,14 +118,14 @@ record TrainingEvents(
 
     /** Everything but the files and the end of a training that has a model. */
     void append(OutputOutbox outbox, FileSystem files) {
-        outbox.append(run.key(), started());
-        outbox.append(run.key(), dataset(state().first()));
+        outbox.append(key(), started());
+        outbox.append(key(), dataset(state().first()));
         for (RoundResult round : state().finished()) {
             String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
             outbox.append(key, curve(Optional.of(round.curve()), round.last()));
             outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
         }
-        outbox.append(run.key(), new MetricsLogged(metrics()));
+        outbox.append(key(), new MetricsLogged(metrics()));
         List<String> atWork = new ArrayList<>();
         RoundState now = state().round();
         if (now.round() > state().finished().size()) {
@@ -110,7 +133,7 @@ record TrainingEvents(
             outbox.append(key, curve(now.checkpoint(), now.last()));
             atWork.add(key);
         }
-        atWork.add(run.key());
+        atWork.add(key());
         if (request.stage() == Stage.FAILED || request.stage() == Stage.KILLED) {
             RunEnded end = new RunEnded(Status.valueOf(request.stage().name()), System.currentTimeMillis());
             for (String key : atWork) {
@@ -122,17 +145,16 @@ record TrainingEvents(
         Map<String, String> tags =
                 Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
         OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
-                .ifPresent(assembly -> outbox.append(run.key(), new RunsLinked("dataset", List.of(assembly))));
+                .ifPresent(assembly -> outbox.append(key(), new RunsLinked("dataset", List.of(assembly))));
     }
 
     /** Returns the key of the round's run. */
     private String appendRound(OutputOutbox outbox, int round, TrainingData data, long startedMillis) {
-        String key = run.key() + "-round-" + round;
+        String key = Tracking.runKey(work() + "-round-" + round, startedMillis);
         Map<String, String> tags = tags(data);
         tags.put("flowcut.round", Integer.toString(round));
-        String name = run.name() + ", round " + round;
-        outbox.append(
-                key, new RunStarted(run.experiment(), name, startedMillis, params(), tags, Optional.of(run.key())));
+        String name = name() + ", round " + round;
+        outbox.append(key, new RunStarted(experiment, name, startedMillis, params(), tags, Optional.of(key())));
         outbox.append(key, dataset(data));
         return key;
     }
@@ -173,7 +195,7 @@ record TrainingEvents(
 
     /** The best model as a version of the registered one of this name. */
     ModelRegistered registration(String name, RoundResult best) {
-        String description = "Round " + best.round() + " of the training " + run.name() + ", Temporal workflow `"
+        String description = "Round " + best.round() + " of the training " + name() + ", Temporal workflow `"
                 + workflow.id() + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.";
         Optional<Double> metric = best.model().validation().map(Validation::ap50);
         Map<String, String> tags = Map.of(
@@ -181,6 +203,12 @@ record TrainingEvents(
                 "flowcut.datasetDigest", best.data().digest(),
                 "flowcut.version", server.version());
         return new ModelRegistered(
-                name, "model", description, Curve.AP50, metric, state().first().validationDigest(), tags);
+                name,
+                ModelRegistered.FOLDER,
+                description,
+                Curve.AP50,
+                metric,
+                state().first().validationDigest(),
+                tags);
     }
 }

@@ -3,7 +3,7 @@ package io.flowcut.activities.training.experiments;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.TrackedFiles;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.output.OutputFolder;
@@ -13,19 +13,19 @@ import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
-import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
+import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingException;
-import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
-import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.TrainingRequest.TrainingState;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,42 +41,36 @@ import org.slf4j.LoggerFactory;
 public record TrainingTracker(
         TrackingServer target, DatasetReader datasets, TrainingBackend backend, ArtifactStore store, FileSystem files) {
     private static final Logger log = LoggerFactory.getLogger(TrainingTracker.class);
-    private static final int DIGEST_DIGITS = 12;
-
-    /**
-     * The run that a training on a dataset has, or will have. Other content under the same name is another run. The workflow's id would not
-     * do as its key, for an application may use one id for many requests.
-     */
-    public static LinkedRun run(TrainingRequest training, TrainingData data, String experiment) {
-        String name = "train " + training.name() + ": " + data.name() + ", " + data.segments() + " segments";
-        String key = WorkflowIds.training(training) + "-" + data.digest().substring(0, DIGEST_DIGITS);
-        return new LinkedRun(name, experiment, key);
-    }
 
     /** @param alive to be called now and then; throws when the work shall stop */
     Tracked bringUpToDate(TrackingRequest request, WorkflowRun workflow, Runnable alive) {
-        Tracking tracking = new Tracking(target.environment(), new TrackedFiles(target.environment()));
+        Tracking tracking = target.tracking();
         boolean finished = request.stage() == Stage.FINISHED;
         if (!tracking.hasServer() && !finished) {
             return new Tracked(Optional.empty(), Optional.empty());
         }
         TrainingRequest training = request.training();
         TrainingState state = training.resumeFrom().orElseThrow();
-        String columns = datasets.columns(state.first().uri());
-        LinkedRun run = run(training, state.first(), tracking.experiment());
-        TrainingEvents events = new TrainingEvents(request, run, workflow, target, store, columns);
         Location output = Location.of(training.output());
+        if (finished) {
+            alive.run();
+            writeMlflowModel(training, state);
+        }
+        String columns = datasets.columns(state.first().uri());
         try (WorkFolder work = new WorkFolder();
                 OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
+            Optional<String> parent = finished ? Optional.empty() : appendSelfTraining(outbox, output);
+            TrainingEvents events =
+                    new TrainingEvents(request, tracking.experiment(), parent, workflow, target, store, columns);
             events.append(outbox, files);
             if (finished) {
-                appendModel(outbox, events, training, alive);
+                appendModel(outbox, events, training, state);
             } else {
-                appendSamples(outbox, run.key(), work.path(), state.round());
+                appendSamples(outbox, events.key(), work.path(), state.round());
             }
             Pushed pushed = outbox.send(tracking, alive);
             return new Tracked(
-                    Optional.ofNullable(pushed.pages().get(run.key())),
+                    Optional.ofNullable(pushed.pages().get(events.key())),
                     pushed.warning(trouble -> later(trouble, output, finished)));
         } catch (TrackingException e) {
             return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), output, finished)));
@@ -86,6 +80,25 @@ public record TrainingTracker(
     private static String later(String trouble, Location output, boolean stays) {
         log.warn("the tracking server is told later: {}", trouble);
         return stays ? OutputOutbox.later(trouble, output) : "tracking: " + trouble;
+    }
+
+    /**
+     * Adds the run of the self-training that is at work around a training, if there is one, and returns its key. That nests a stage when it
+     * has finished, which is too late for the curves of a training, and never for one that fails.
+     */
+    private Optional<String> appendSelfTraining(OutputOutbox outbox, Location output) {
+        if (!output.name().equals(SelfTrainStage.TRAIN.folder())) {
+            return Optional.empty();
+        }
+        Location root = output.parent();
+        return files.read(root.resolve(OutputNames.SELF_TRAINING)).flatMap(job -> {
+            String key = new String(job, StandardCharsets.UTF_8);
+            try (OutputOutbox stages = new OutputOutbox(files, root)) {
+                Optional<RunStarted> started = stages.atWork(key);
+                started.ifPresent(start -> outbox.append(key, start));
+                return started.map(start -> key);
+            }
+        });
     }
 
     /** Adds what the model saw at the last validation. */
@@ -99,26 +112,29 @@ public record TrainingTracker(
                 }));
     }
 
-    /** Adds the files of the output folder, the model among them, and the end of the run. */
-    private void appendModel(OutputOutbox outbox, TrainingEvents events, TrainingRequest training, Runnable alive) {
-        TrainingState state = training.resumeFrom().orElseThrow();
-        List<RoundResult> rounds = state.finished();
-        RoundResult best = rounds.stream()
+    /** Makes the folder of the model one that MLflow loads, whether or not a server ever hears of it. */
+    private void writeMlflowModel(TrainingRequest training, TrainingState state) {
+        try (ClipSource clips = backend.clips(state.first().uri(), training.config())) {
+            new MlflowModel(clips.inference(training.config().network()), best(state), clips.classes())
+                    .write(new OutputFolder(files, training.output()), clips.clip(0));
+        }
+    }
+
+    private static RoundResult best(TrainingState state) {
+        return state.finished().stream()
                 .filter(RoundResult::counts)
                 .reduce((first, second) -> second)
                 .orElseThrow();
+    }
+
+    /** Adds the files of the output folder, the model among them, and the end of the run. */
+    private void appendModel(
+            OutputOutbox outbox, TrainingEvents events, TrainingRequest training, TrainingState state) {
+        List<RoundResult> rounds = state.finished();
         Location folder = Location.of(training.output());
-        String key = events.run().key();
-        alive.run();
-        if (training.registerAs().isPresent()) {
-            try (ClipSource clips = backend.clips(state.first().uri(), training.config())) {
-                MlflowModel model =
-                        new MlflowModel(clips.inference(training.config().network()), best, clips.classes());
-                model.write(new OutputFolder(files, training.output()), clips.clip(0));
-            }
-        }
+        String key = events.key();
         appendFiles(outbox, key, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
-        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, best)));
+        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, best(state))));
         // The largest files last: what comes after an artifact waits for it.
         appendFiles(outbox, key, folder, List.of("checkpoints"));
         long end = rounds.get(rounds.size() - 1).endedMillis();

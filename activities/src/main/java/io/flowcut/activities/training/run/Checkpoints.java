@@ -29,6 +29,7 @@ final class Checkpoints {
     static final int VERSION = 3;
 
     private static final String MEDIA_TYPE = "application/vnd.flowcut.checkpoint+json";
+    private static final String START_TYPE = "application/vnd.flowcut.round-start+json";
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
     /**
@@ -42,6 +43,7 @@ final class Checkpoints {
 
     private final ArtifactStore store;
     private final String key;
+    private final String startKey;
     private Optional<ArtifactRef> last;
 
     /** @param weights digest of the weights to start from, which the settings only name */
@@ -53,7 +55,9 @@ final class Checkpoints {
                 .config(config.network())
                 .config(config.loop())
                 .config(config.augmentation());
-        key = weights.map(named::input).orElse(named).hex() + ".checkpoint";
+        String digest = weights.map(named::input).orElse(named).hex();
+        key = digest + ".checkpoint";
+        startKey = digest + ".start";
         last = store.find(key);
     }
 
@@ -65,6 +69,25 @@ final class Checkpoints {
             log.warn("a checkpoint is left out: {}", e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /**
+     * The start of a round that has no checkpoint: that of an earlier attempt, or this one. Its time tells a training from all others, also
+     * from one with the same settings, so it has to outlast a kill.
+     */
+    RoundState begin(RoundState start) {
+        Optional<ArtifactRef> earlier = store.find(startKey);
+        if (earlier.isEmpty()) {
+            store.link(startKey, store.put(START_TYPE, Json.bytes(start)));
+        }
+        return earlier.map(ref -> StoredJson.readOrLost(store, ref, RoundState.class))
+                .orElse(start);
+    }
+
+    /** From the first checkpoint on, the start lies in these, and is lost with them. */
+    private void forgetStart() {
+        store.find(startKey).ifPresent(store::delete);
+        store.remove(startKey);
     }
 
     private static RoundState state(ArtifactRef ref, Checkpoint checkpoint) {
@@ -92,7 +115,7 @@ final class Checkpoints {
         // A heartbeat or a tracking server may speak of these steps only when another host can go on from them.
         Optional<ArtifactRef> before = last;
         last = Optional.of(ref);
-        before.ifPresent(old -> remove(old, checkpoint));
+        before.ifPresentOrElse(old -> remove(old, checkpoint), this::forgetStart);
         return state(ref, checkpoint);
     }
 

@@ -53,7 +53,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     public RoundState prepare(RoundRequest request) {
         try {
             Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.start());
-            return checkpoints.latest().orElse(request.start());
+            return checkpoints.latest().orElseGet(() -> checkpoints.begin(request.start()));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.MISSING_MODEL);
             // Only workers that train need the weights. The first leg finds the checkpoint, or names what is missing.

@@ -115,6 +115,19 @@ class LegTrainerTest {
     }
 
     @Test
+    void theTimeOfTheStartOutlastsAKillBeforeTheFirstCheckpointAndBelongsToTheWeights() {
+        RoundRequest later = new RoundRequest(DATA, config(10), RoundState.start(1, 2));
+        prepared(10);
+        RoundState resumed = trainer(ENDLESS).prepare(later);
+        assertThat(resumed.startedMillis()).isEqualTo(1);
+        trainer(ENDLESS).run(leg(resumed, 10, 10), heartbeat -> {});
+        assertThat(trainer(ENDLESS).prepare(later).startedMillis()).isEqualTo(1);
+
+        backend.weights = () -> Optional.of("w".repeat(64));
+        assertThat(trainer(ENDLESS).prepare(later).startedMillis()).isEqualTo(2);
+    }
+
+    @Test
     void killedFiveTimesItEndsWithTheSameWeightsAndEveryStepOnceInTheCurve() {
         byte[] expected = undisturbed(200);
         Random random = new Random(3);
