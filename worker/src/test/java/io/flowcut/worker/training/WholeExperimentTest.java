@@ -180,7 +180,16 @@ class WholeExperimentTest {
         experiment = "served";
         FakeTraining again = new FakeTraining();
         Run registered = TrainingProgram.run(
-                environment(), again, "train", "--data", data, "--out", path("trained"), "--set", "training.steps=5");
+                environment(),
+                again,
+                "train",
+                "--data",
+                data,
+                "--out",
+                path("trained"),
+                "--register=remedy",
+                "--set",
+                "training.steps=5");
         assertThat(again.steps.get()).isZero();
         assertThat(registered.out() + registered.err()).doesNotContain("tracking");
         String run = last(experiment, "train").at("/info/run_id").asText();
