@@ -9,17 +9,23 @@ import com.twelvemonkeys.imageio.metadata.tiff.TIFFReader;
 import com.twelvemonkeys.imageio.plugins.tiff.TIFFImageReaderSpi;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.Raster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStreamImpl;
 
@@ -30,6 +36,7 @@ import javax.imageio.stream.ImageInputStreamImpl;
  */
 public final class Tiff implements AutoCloseable {
     private static final int BLOCK = 1 << 16;
+    private static final int LONGEST_TEXT = 1 << 27;
     private static final Set<String> SIGNATURES = Set.of("49492a00", "4d4d002a", "49492b00", "4d4d002b");
 
     /** None, the kinds of JPEG, LZW, the two numbers of Deflate, and PackBits. */
@@ -61,6 +68,28 @@ public final class Tiff implements AutoCloseable {
         return new Tiff(place.toString(), file.size(), source);
     }
 
+    /** What a file says if it is named like a TIFF file. It is empty for a damaged one too, whose damage is named when its pixels are read. */
+    public static <T> Optional<T> ask(FileSystem files, FileSystem.Entry file, Function<Tiff, Optional<T>> question) {
+        try (Tiff tiff = of(files, file)) {
+            return isNamedLikeOne(file.location().name()) ? question.apply(tiff) : Optional.empty();
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            return Optional.empty();
+        }
+    }
+
+    /** A file that is in memory. */
+    public static Tiff of(String name, byte[] content) {
+        return new Tiff(name, content.length, () -> new ByteArrayInputStream(content));
+    }
+
+    /** Opens the files that lie beside one. */
+    public static OmeSet.Folder beside(FileSystem files, Location file) {
+        return name -> files.stat(file.parent().resolve(name))
+                .filter(entry -> !entry.folder())
+                .map(entry -> of(files, entry));
+    }
+
     /** Whether a file's ending is that of a TIFF file. */
     public static boolean isNamedLikeOne(String name) {
         return name.matches("(?is).+\\.(tiff?|btf|tf[28])");
@@ -76,6 +105,34 @@ public final class Tiff implements AutoCloseable {
 
     long size() {
         return size;
+    }
+
+    String fileName() {
+        return name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf(File.separatorChar)) + 1);
+    }
+
+    /** All of a file that is text, as OME's companion files are. */
+    String text() {
+        if (size > LONGEST_TEXT) {
+            throw broken("is too large for a file of metadata: " + size + " bytes");
+        }
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        for (long number = 0; number * BLOCK < size; number++) {
+            text.writeBytes(block(number));
+        }
+        return TextFile.text(name, text.toByteArray());
+    }
+
+    /** A copy of this file's content in which another page is the first, for decoders that read only that. */
+    byte[] beginningAt(long directory, byte[] content) {
+        byte[] copy = content.clone();
+        System.arraycopy(pointer(directory), 0, copy, word(), word());
+        return copy;
+    }
+
+    private byte[] pointer(long directory) {
+        ByteBuffer bytes = ByteBuffer.allocate(word()).order(order());
+        return (word() == 8 ? bytes.putLong(directory) : bytes.putInt((int) directory)).array();
     }
 
     /** Bytes of an offset. */
@@ -255,8 +312,7 @@ public final class Tiff implements AutoCloseable {
         private long shift;
 
         Page(long directory) {
-            ByteBuffer bytes = ByteBuffer.allocate(word()).order(order());
-            pointer = (word() == 8 ? bytes.putLong(directory) : bytes.putInt((int) directory)).array();
+            pointer = pointer(directory);
             link = link(directory);
         }
 

@@ -1,6 +1,7 @@
 package io.flowcut.activities.output;
 
 import com.twelvemonkeys.imageio.plugins.tiff.TIFFImageWriterSpi;
+import io.flowcut.activities.image.OmeSet;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.objects.LabelMap;
@@ -24,14 +25,16 @@ public final class LabelTiff {
 
     /** The places of the frames of a file. */
     public static long[] frames(Tiff tiff, Runnable alive) {
-        TiffStack stack = new TiffStack(tiff, alive);
+        TiffStack stack = TiffStack.inFileOrder(tiff, alive).described(OmeSet.Folder.NONE, alive);
         if (stack.channels() * stack.samples() * stack.slices() > 1) {
             throw tiff.broken("not an image of labels: it has colours, channels or slices");
         }
         if (!stack.warnings().isEmpty()) {
             throw tiff.broken(stack.warnings().get(0));
         }
-        return stack.frames(0, 0);
+        return stack.frames(0, 0).values().stream()
+                .mapToLong(TiffStack.Page::place)
+                .toArray();
     }
 
     /** As in a PNG file, 8 bits with nothing but 0 and 255 are a mask of one object. */

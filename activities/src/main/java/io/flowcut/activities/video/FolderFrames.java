@@ -7,6 +7,7 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.image.TiffStack;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -26,11 +27,17 @@ public record FolderFrames(
         VideoIndex.Frame frame = index.files().get(number);
         Location file = folder.resolve(frame.name());
         ImageReading reading = Objects.requireNonNullElse(index.reading(), ImageReading.AS_STORED);
-        RgbImage image = decoder.decode(file.toString(), content(file, frame.sha256()), reading, longest);
+        byte[] content = beginningWith(index.page(), file, content(file, frame.sha256()));
+        RgbImage image = decoder.decode(file.toString(), content, reading, longest);
         if (!image.size().equals(size)) {
             throw FlowCutException.badInput(file, image.size() + " pixels, but the video has " + size);
         }
         return image;
+    }
+
+    /** A frame's file as it is decoded: the decoder reads the first page. */
+    public static byte[] beginningWith(int page, Location file, byte[] content) {
+        return page == 0 ? content : TiffStack.beginningWith(file.toString(), content, page);
     }
 
     private byte[] content(Location file, String sha256) {

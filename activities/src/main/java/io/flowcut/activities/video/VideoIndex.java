@@ -64,18 +64,58 @@ public sealed interface VideoIndex {
     /** The file of a frame in a folder. */
     record Frame(String name, String sha256) {}
 
-    /** @param reading how the frames are read; null where it is as they are stored */
+    /** Images with the times and the shape of pixels that the metadata of TIFF files give. */
+    sealed interface TimeLapse extends VideoIndex {
+        /** The mean seconds from one frame to the next; 0 where nothing says. */
+        double interval();
+
+        /** The seconds of each frame; none where they are evenly spaced. */
+        double[] times();
+
+        /** Width over height of a pixel that is not square; else 0. */
+        double pixelAspect();
+
+        @Override
+        default IntToDoubleFunction seconds() {
+            double[] times = times();
+            return frame -> times.length > 0 ? times[frame] : hasTimes() ? frame * interval() : frame / USUAL_RATE;
+        }
+
+        @Override
+        default boolean hasTimes() {
+            return interval() > 0;
+        }
+
+        @Override
+        default OptionalDouble rate() {
+            return playable(1 / interval());
+        }
+    }
+
+    /**
+     * @param reading how the frames are read; null where it is as they are stored
+     * @param page the channel that is read of TIFF files that have several, from 0
+     */
     record Folder(
             List<Frame> files,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            ImageReading reading) implements VideoIndex {
+            ImageReading reading,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int page,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) double interval,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) double[] times,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) double pixelAspect)
+            implements TimeLapse {
         public Folder {
             files = List.copyOf(files);
+            reading = ImageReading.AS_STORED.equals(reading) ? null : reading;
+            times = times == null ? new double[0] : times;
         }
 
-        public static Folder of(List<Frame> files, ImageReading reading) {
-            return new Folder(files, reading.equals(ImageReading.AS_STORED) ? null : reading);
+        /** Of images without metadata. */
+        public Folder(List<Frame> files, @Nullable ImageReading reading) {
+            this(files, reading, 0, 0, new double[0], 0);
         }
 
         /** SHA-256 over names, contents and how they are read. */
@@ -84,6 +124,9 @@ public sealed interface VideoIndex {
             files.forEach(frame -> all.text(frame.name()).text(frame.sha256()));
             if (reading != null) {
                 all.text("upright " + reading.upright() + ", levels " + reading.black() + " to " + reading.white());
+            }
+            if (page > 0) {
+                all.text("page " + page);
             }
             return all.hex();
         }
@@ -175,6 +218,9 @@ public sealed interface VideoIndex {
         }
     }
 
+    /** A further file of a set of OME files. It lies beside the first, and has these frames. */
+    record Part(String name, long size, long modifiedMillis, String content, List<Integer> frames) {}
+
     /**
      * One channel and slice of a TIFF stack.
      *
@@ -191,26 +237,19 @@ public sealed interface VideoIndex {
             int[] bands,
             ImageReading reading,
             double interval,
-            double pixelSize)
-            implements VideoIndex {
+            double pixelSize,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) double[] times,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) double pixelAspect,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Part> parts)
+            implements TimeLapse {
+        public Stack {
+            times = times == null ? new double[0] : times;
+            parts = parts == null ? List.of() : parts;
+        }
+
         @Override
         public int frames() {
             return pages.length;
-        }
-
-        @Override
-        public IntToDoubleFunction seconds() {
-            return frame -> interval > 0 ? frame * interval : frame / USUAL_RATE;
-        }
-
-        @Override
-        public boolean hasTimes() {
-            return interval > 0;
-        }
-
-        @Override
-        public OptionalDouble rate() {
-            return playable(1 / interval);
         }
     }
 
@@ -274,7 +313,7 @@ public sealed interface VideoIndex {
                     side -> open(distinct.of(info), storage, side, decoders), distinct.view(info), longest);
         }
         if (index instanceof Stack stack) {
-            return StackFrames.open(storage, place, stack, longest);
+            return new StackFrames(storage, place, stack, longest);
         }
         FrameSize size = new FrameSize(info.width(), info.height()).within(longest);
         return index instanceof Folder folder
@@ -287,14 +326,14 @@ public sealed interface VideoIndex {
         return StoredJson.read(store, info.index(), VideoIndex.class).rate();
     }
 
-    /** The seconds of each frame of a video or of a view, from the first frame of the video. Steps take a time-lapse stack as they take a folder of its frames. */
+    /** The seconds of each frame of a video or of a view, from the first frame of the video. Steps take a time-lapse as they take frames without times. */
     static IntToDoubleFunction seconds(VideoInfo info, ArtifactStore store) {
         VideoIndex index = RecentIndices.read(store, info.index());
         if (index instanceof Distinct view) {
             IntToDoubleFunction whole = seconds(view.of(info), store);
             return frame -> whole.applyAsDouble(view.places()[frame]);
         }
-        return index instanceof Stack stack && stack.interval() > 1 ? frame -> frame / USUAL_RATE : index.seconds();
+        return index instanceof TimeLapse lapse && lapse.interval() > 1 ? frame -> frame / USUAL_RATE : index.seconds();
     }
 
     /** The whole video that this is a view of, or the video itself. */
@@ -311,8 +350,10 @@ public sealed interface VideoIndex {
 
     /** Width over height of a pixel, as players show it. */
     static double pixelAspect(VideoInfo info, ArtifactStore store) {
-        return StoredJson.read(store, info.index(), VideoIndex.class) instanceof File file && file.pixelAspect() > 0
+        VideoIndex index = StoredJson.read(store, info.index(), VideoIndex.class);
+        double aspect = index instanceof File file
                 ? file.pixelAspect()
-                : 1;
+                : index instanceof TimeLapse lapse ? lapse.pixelAspect() : 0;
+        return aspect > 0 ? aspect : 1;
     }
 }

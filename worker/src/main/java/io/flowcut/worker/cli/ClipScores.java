@@ -35,13 +35,15 @@ final class ClipScores {
     /**
      * Scores those clips of the truth that have a folder among the found ones.
      *
-     * @param found folder with a folder of palette PNGs for each clip
+     * @param found folder with a folder of palette PNGs or a TIFF stack for each clip
      */
     ClipScores(List<Clip> truth, Path found) {
         clips = truth.size();
         for (Clip clip : truth) {
-            if (Files.isDirectory(found.resolve(clip.name()))) {
-                results.put(clip.name(), TrackEvaluation.of(clip.masks(), clip.ignored(), found.resolve(clip.name())));
+            Path folder = found.resolve(clip.name());
+            Path own = Files.isDirectory(folder) ? folder : found.resolve(clip.name() + ".tif");
+            if (Files.exists(own)) {
+                results.put(clip.name(), TrackEvaluation.of(clip.masks(), clip.ignored(), own));
             }
         }
         if (results.isEmpty()) {

@@ -55,10 +55,16 @@ final class VideoOptions {
             description = "Ignore this area, written like --region. Repeatable.")
     private List<String> ignore = new ArrayList<>();
 
-    @Option(names = "--channel", paramLabel = "N", description = "The channel of a TIFF stack to label, from 1.")
+    @Option(
+            names = "--channel",
+            paramLabel = "N",
+            description = "The channel of a TIFF stack or a folder to label, from 1.")
     private Optional<String> channel = Optional.empty();
 
-    @Option(names = "--slice", paramLabel = "N", description = "The slice (depth) of a TIFF stack to label, from 1.")
+    @Option(
+            names = "--slice",
+            paramLabel = "N",
+            description = "The slice (depth) of a TIFF stack or a folder to label, from 1.")
     private Optional<String> slice = Optional.empty();
 
     @Option(
@@ -82,7 +88,7 @@ final class VideoOptions {
             paramLabel = "PATH",
             description =
                     "Turn the boxes, polygons, masks or points that you have, in all frames or in some, into mask tracks."
-                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC and label images (PNG, TIFF), also"
+                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC, ImageJ ROIs and label images (PNG, TIFF), also"
                             + " in a zip.")
     private Optional<String> prompts = Optional.empty();
 

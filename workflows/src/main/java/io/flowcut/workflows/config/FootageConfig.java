@@ -54,13 +54,16 @@ public record FootageConfig(
         boolean skipIdle,
 
         @Setting(
-                value = "the channel of a TIFF stack to label, from 1; 0 = its only one, or its colours",
+                value = "the channel of a TIFF stack or a folder to label, from 1; 0 = its only one, or its colours",
                 min = 0,
                 max = 100_000)
         @Added
         int channel,
 
-        @Setting(value = "the slice (depth) of a TIFF stack to label, from 1; 0 = its only one", min = 0, max = 100_000)
+        @Setting(
+                value = "the slice (depth) of a TIFF stack or a folder to label, from 1; 0 = its only one",
+                min = 0,
+                max = 100_000)
         @Added
         int slice)
         implements Strict {

@@ -16,7 +16,7 @@ import java.util.Optional;
 @Section("prompts")
 public record PromptsConfig(
         @Setting(
-                "a file or folder of labels: MOTChallenge text, YOLO, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC or label images, also as a zip; empty = none")
+                "a file or folder of labels: MOTChallenge text, YOLO, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC, ImageJ ROIs or label images, also as a zip; empty = none")
         String path,
 
         @Setting(

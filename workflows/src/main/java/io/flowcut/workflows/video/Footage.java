@@ -14,8 +14,8 @@ import java.util.List;
  * @param idleFrames frames that have the masks of an earlier one because only noise has changed since
  * @param hdr {@code PQ}, {@code HLG} or {@link #SDR}
  * @param toneMapped whether HDR frames were converted to SDR
- * @param frameInterval seconds from one frame to the next, where the metadata of a TIFF stack give them; else 0
- * @param pixelSize the side of a pixel in micrometres, likewise
+ * @param frameInterval seconds from one frame to the next, where the metadata of TIFF files give them; else 0
+ * @param pixelSize the height of a pixel in micrometres, likewise
  * @param timeSource {@link #FROM_FILE} where the video says when its frames were taken, and {@link #ASSUMED} where they count as 25 a
  *     second; empty where a release probed it that did not record this
  */

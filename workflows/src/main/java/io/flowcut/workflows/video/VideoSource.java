@@ -44,15 +44,22 @@ public record VideoSource(
      * @param settings those of the run, and over them those of the video's line in a manifest
      * @param masks the mask images that the settings name, in the store
      * @param stack whether the video is a TIFF stack, which workers that cannot read one thus leave to others
+     * @param earlier whether a stack or a folder is read as it was before masks, channels and the planes of OME were told from frames. That is
+     *     asked only for labels that were made then
      */
     public record Choice(
             FootageConfig settings,
             Map<String, ArtifactRef> masks,
-            @Added boolean stack) implements Strict {
+            @Added boolean stack,
+            @Added boolean earlier) implements Strict {
         public static final Choice DEFAULT = new Choice(FootageConfig.DEFAULT, Map.of(), /* stack= */ false);
 
         public Choice {
             masks = Collections.unmodifiableMap(new TreeMap<>(masks));
+        }
+
+        public Choice(FootageConfig settings, Map<String, ArtifactRef> masks, boolean stack) {
+            this(settings, masks, stack, /* earlier= */ false);
         }
     }
 
@@ -62,15 +69,24 @@ public record VideoSource(
 
     /** The same video with other settings, which name no other mask images. */
     public VideoSource with(FootageConfig settings) {
-        return with(settings, choice.orElse(Choice.DEFAULT).stack());
+        return with(settings, choice.orElse(Choice.DEFAULT).stack(), readsAsEarlier());
     }
 
     public VideoSource asStack() {
-        return with(settings(), /* stack= */ true);
+        return with(settings(), /* stack= */ true, readsAsEarlier());
     }
 
-    private VideoSource with(FootageConfig settings, boolean stack) {
-        Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks(), stack);
+    /** The same video, {@linkplain Choice#earlier read as earlier releases did}. */
+    public VideoSource asEarlier() {
+        return with(settings(), choice.orElse(Choice.DEFAULT).stack(), /* earlier= */ true);
+    }
+
+    public boolean readsAsEarlier() {
+        return choice.orElse(Choice.DEFAULT).earlier();
+    }
+
+    private VideoSource with(FootageConfig settings, boolean stack, boolean earlier) {
+        Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks(), stack, earlier);
         return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts);
     }
 

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * YouTube-VIS    annotations.json, instances.json, SET.json or SET/instances.json, with JPEGImages beside it
  * DAVIS          Annotations/480p/SEQ/FRAME.png or Annotations_unsupervised, JPEGImages/480p/SEQ, and ImageSets/2017/SET.txt
  * PNG masks      SEQ/FRAME.png or SEQ/masks/FRAME.png
+ * TIFF stacks    SEQ.tif
  * Cell tracking  SEQ_GT/TRA or SEQ_RES
  * MOTChallenge   SEQ/gt/gt.txt, gt/SEQ.txt, instances_txt/SEQ.txt, data/SEQ.txt or SEQ.txt
  * </pre>
@@ -77,9 +78,9 @@ public final class DatasetFinder {
         if (!isDavis(found) && MaskFolder.isOne(found)) {
             return new PngDataset(List.of(clip(found)));
         }
-        List<Clip> cells = cells(found, "_RES", "_GT/TRA");
-        if (!cells.isEmpty()) {
-            return new PngDataset(cells);
+        List<Clip> clips = stacksOr(found, cells(found, "_RES", "_GT/TRA"));
+        if (!clips.isEmpty()) {
+            return new PngDataset(clips);
         }
         if (subfolders(found).isEmpty()) {
             throw badInput(path, "no dataset; looked for a YouTube-VIS file, DAVIS, and folders of palette PNGs");
@@ -93,6 +94,14 @@ public final class DatasetFinder {
         String name = MaskFolder.isStack(masks) ? Location.stem(place.name()) : place.name();
         Optional<String> sequence = CellTracking.video(place.parent().name() + "/" + place.name());
         return new Clip(sequence.orElse(name), masks);
+    }
+
+    /** A clip for each stack of a folder, or else some others. */
+    private static List<Clip> stacksOr(Path folder, List<Clip> others) {
+        List<Path> stacks = isDavis(folder) ? List.of() : MaskFolder.stacks(folder);
+        return stacks.isEmpty()
+                ? others
+                : stacks.stream().map(DatasetFinder::clip).toList();
     }
 
     /** The sequences of the Cell Tracking Challenge in a folder: those of one kind, or else those of another. */
@@ -142,7 +151,7 @@ public final class DatasetFinder {
 
     /** All clips of a folder, whatever lists it has. In a DAVIS tree, the folder {@code Ignore} marks what does not count. */
     public static List<Clip> clips(Path folder) {
-        List<Clip> clips = new ArrayList<>(cells(folder, "_GT/TRA", "_RES"));
+        List<Clip> clips = new ArrayList<>(stacksOr(folder, cells(folder, "_GT/TRA", "_RES")));
         if (!clips.isEmpty()) {
             return clips;
         }
@@ -217,7 +226,7 @@ public final class DatasetFinder {
         if (!texts.isEmpty() && !(preferMasks && isDavis(path))) {
             return texts;
         }
-        if (subfolders(path).isEmpty()) {
+        if (subfolders(path).isEmpty() && MaskFolder.stacks(path).isEmpty()) {
             throw badInput(
                     path, "no ground truth; expected SEQ/gt/gt.txt, gt/SEQ.txt, SEQ.txt or Annotations/SEQ/FRAME.png");
         }

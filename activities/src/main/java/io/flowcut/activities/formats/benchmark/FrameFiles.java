@@ -4,6 +4,8 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -13,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -33,12 +36,15 @@ public final class FrameFiles {
     }
 
     /**
-     * The PNG or else the TIFF files of a folder by their names without ending, in natural order.
+     * The PNG or else the TIFF files of a folder by their names without ending, in natural order. Where masks lie beside their frames, it is those.
      *
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when it cannot be read or holds none
      */
     public static Map<String, Path> masks(Path folder) {
-        Map<String, Path> masks = of(folder, "png");
+        Map<String, Path> masks = besideFrames(folder);
+        if (masks.isEmpty()) {
+            masks.putAll(of(folder, "png"));
+        }
         if (masks.isEmpty()) {
             of(folder, TIFF).forEach((name, file) -> masks.put(CellTracking.frame(name), file));
         }
@@ -46,6 +52,25 @@ public final class FrameFiles {
             throw badInput(folder, "no such folder, or no PNG in it");
         }
         return masks;
+    }
+
+    /** The masks of a folder that has their frames too, under the names of these. */
+    private static Map<String, Path> besideFrames(Path folder) {
+        Map<String, Path> masks = new TreeMap<>(new NaturalOrder());
+        MaskNames.labels(entries(folder)
+                        .map(file -> file.getFileName().toString())
+                        .toList())
+                .forEach((mask, frame) ->
+                        masks.putIfAbsent(SpelledPath.composed(Location.stem(frame)), folder.resolve(mask)));
+        return masks;
+    }
+
+    /** What {@link #masks} finds, if that is TIFF files; else none. */
+    static List<Path> tiffMasks(Path folder) {
+        List<Path> masks = of(folder, TIFF).isEmpty()
+                ? List.of()
+                : List.copyOf(masks(folder).values());
+        return masks.stream().allMatch(file -> Tiff.isNamedLikeOne(file.toString())) ? masks : List.of();
     }
 
     /**

@@ -4,6 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.PalettePng;
@@ -15,9 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /** The label images of a video: a folder with a PNG or TIFF file a frame, or a TIFF stack. Thread-safe. */
 public final class MaskFolder {
+    /** Files that tell a folder of stacks from one of frames. */
+    private static final int SAMPLED = 8;
+
     private final Map<String, Path> files = new LinkedHashMap<>();
 
     /** The place of each frame of a stack. */
@@ -48,7 +53,23 @@ public final class MaskFolder {
 
     /** Whether a path is the label images of one video, and not a folder of several. */
     public static boolean isOne(Path path) {
-        return isStack(path) || !FrameFiles.of(path).isEmpty();
+        return isStack(path) || (!FrameFiles.of(path).isEmpty() && stacks(path).isEmpty());
+    }
+
+    /** The stacks of a folder that has one for each video; none for any other folder. A video of one frame has a single page. */
+    static List<Path> stacks(Path folder) {
+        List<Path> files = FrameFiles.tiffMasks(folder);
+        int step = Math.max(1, files.size() / SAMPLED);
+        List<Path> sample = IntStream.range(0, files.size() / step)
+                .mapToObj(i -> files.get(i * step))
+                .toList();
+        return 2 * sample.stream().filter(MaskFolder::hasFrames).count() >= sample.size() ? files : List.of();
+    }
+
+    private static boolean hasFrames(Path file) {
+        try (Tiff tiff = tiff(file)) {
+            return TiffStack.isStack(tiff);
+        }
     }
 
     private static Tiff tiff(Path file) {

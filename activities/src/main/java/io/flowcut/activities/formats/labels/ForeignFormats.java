@@ -14,11 +14,17 @@ final class ForeignFormats {
         }
     }
 
+    private static final String DEEPLABCUT = "DeepLabCut's keypoints of body parts, which are neither boxes nor masks";
+    private static final String SLEAP = "SLEAP's keypoints of body parts, which are neither boxes nor masks";
+
     private static final List<Layout> LAYOUTS = List.of(
             new Layout("label_0?2/[^/]*\\.txt|(instance|semantic(_rgb)?)/[^/]*\\.png", "KITTI labels"),
             new Layout("labelTxt/[^/]*\\.txt", "DOTA labels"),
             new Layout("wider_face_split/[^/]*", "WIDER FACE labels"),
             new Layout("[^/]*annotations-bbox\\.csv", "Open Images labels"),
+            new Layout("(CollectedData_|[^/]*DLC_)[^/]*\\.h5", DEEPLABCUT),
+            new Layout("[^/]*\\.slp", SLEAP),
+            new Layout("[^/]*_seg\\.npy", "Cellpose's _seg.npy, and not the PNG or TIFF masks that it can save"),
             new Layout("gtFine/.*", "Cityscapes labels"),
             new Layout("(train|val|test|default)annot/[^/]*\\.png", "CamVid masks of classes"),
             new Layout("SegmentationClass/.*", "Pascal VOC masks of classes, without SegmentationObject"),
@@ -49,6 +55,20 @@ final class ForeignFormats {
         }
         boolean tasks = keys.contains("id") && !Collections.disjoint(keys, Set.of("data", "image", "video"));
         return list && tasks ? Optional.of("Label Studio's own JSON") : Optional.empty();
+    }
+
+    /** Tables whose rows would pass for those of a format that is read, or for damaged ones. */
+    static Optional<String> ofFirstLine(List<String> cells) {
+        if (cells.indexOf("scorer") == 0) {
+            return Optional.of(DEEPLABCUT);
+        } else if (cells.containsAll(Set.of("track", "frame_idx", "instance.score"))) {
+            return Optional.of(SLEAP);
+        } else if (cells.containsAll(Set.of("track_id", "position_x"))) {
+            return Optional.of("TrackMate's table of spots");
+        }
+        // ImageJ has no heading above the numbers of its rows.
+        boolean measurements = cells.indexOf("") == 0 && !Collections.disjoint(cells, Set.of("area", "mean", "intden"));
+        return measurements ? Optional.of("ImageJ's table of measurements") : Optional.empty();
     }
 
     /** @param headings those of a table in lower case; empty where it has none */

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -48,6 +49,8 @@ public final class LabelFolder implements AutoCloseable {
 
     /** The files of each folder that was listed, by their names. */
     private final Map<String, Map<String, LabelFile>> folders = new HashMap<>();
+
+    private final Map<String, Map<String, String>> masks = new HashMap<>();
 
     /** The folders and zips that were listed with all below them. */
     private final List<Location> walked = new ArrayList<>();
@@ -204,6 +207,12 @@ public final class LabelFolder implements AutoCloseable {
             folders.put(key(folder), found);
         }
         return folders.getOrDefault(key(folder), Map.of());
+    }
+
+    /** The names of the label images in a folder, each with that of the image beside it which it labels. */
+    Map<String, String> masksIn(Location folder) {
+        return masks.computeIfAbsent(
+                key(folder), any -> MaskNames.labels(in(folder).keySet()));
     }
 
     private boolean isListed(Location folder) {

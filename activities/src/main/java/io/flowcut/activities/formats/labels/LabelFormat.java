@@ -10,11 +10,12 @@ public enum LabelFormat {
     LABELME("LabelMe"),
     VOC("Pascal VOC"),
     PNG("PNG masks"),
-    TIFF("TIFF label images");
+    TIFF("TIFF label images"),
+    IMAGEJ("ImageJ ROIs");
 
     /** Completes "expected ...". */
     static final String ALL =
-            "MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC, or PNG or TIFF masks";
+            "MOTChallenge text, a YOLO folder, COCO or YouTube-VIS JSON, CVAT XML, LabelMe, Pascal VOC, ImageJ ROIs, or PNG or TIFF masks";
 
     private final String title;
 

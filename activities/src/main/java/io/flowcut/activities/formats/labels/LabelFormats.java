@@ -58,6 +58,11 @@ final class LabelFormats {
             folder.unpack(zips);
             recognise();
         }
+        // Beside other labels, regions are more likely their copy or a part of the scene.
+        if (found.isEmpty() || options.formats().contains(LabelFormat.IMAGEJ)) {
+            folder.unpack(folder.matching(".*\\.zip"));
+            folder.fetch(fresh(".*\\.roi")).forEach(file -> add(LabelFormat.IMAGEJ, file));
+        }
         List<LabelFormat> allowed =
                 found.keySet().stream().filter(options::allows).toList();
         if (allowed.size() == 1) {
@@ -89,6 +94,7 @@ final class LabelFormats {
             case CVAT -> files.stream().<LabelReader>map(CvatLabels::new).toList();
             case LABELME -> List.of(new LabelMeLabels(files, folder, options, progress));
             case VOC -> List.of(new VocLabels(files, folder, progress));
+            case IMAGEJ -> List.of(new ImageJLabels(files, folder, options, progress));
             case PNG, TIFF -> List.of(new PngLabels(format, folder.fetch(files), folder));
         };
     }
@@ -107,7 +113,7 @@ final class LabelFormats {
         if (found.keySet().stream().noneMatch(options::allows)) {
             tiffs(fresh(".*\\.tiff?"));
         }
-        fresh(".*\\.npy");
+        fresh(".*\\.(npy|h5|slp)");
     }
 
     /** The files of a kind that have not been looked at, without those that their path shows to be of a foreign format. */
@@ -192,6 +198,11 @@ final class LabelFormats {
             if (LabelClasses.isNamedLikeOne(file)) {
                 continue;
             }
+            Optional<String> named = ForeignFormats.ofFirstLine(NumberRow.firstLine(file));
+            if (named.isPresent()) {
+                foreign.add(named.get());
+                continue;
+            }
             List<NumberRow> rows = new ArrayList<>();
             List<String> headings = NumberRow.read(file, row -> rows.add(row) && sample.size() + rows.size() < SAMPLED);
             Optional<String> other = ForeignFormats.ofTable(headings);
@@ -219,11 +230,13 @@ final class LabelFormats {
         boolean told = options.formats().equals(Set.of(LabelFormat.PNG)) && byFolder.size() == 1;
         List<LabelFile> masks = new ArrayList<>();
         List<LabelFile> deep = new ArrayList<>();
-        byFolder.forEach((place, some) -> {
+        byFolder.forEach((place, all) -> {
             progress.finished(0);
+            List<LabelFile> beside = alone ? besideFrames(all) : List.of();
+            List<LabelFile> some = beside.isEmpty() ? all : beside;
             LabelFile file = some.get(some.size() / 2);
             // LabelMe's XML names its masks itself.
-            if (isVideo.test(place) || (!alone && found.containsKey(LabelFormat.LABELME))) {
+            if ((beside.isEmpty() && isVideo.test(place)) || (!alone && found.containsKey(LabelFormat.LABELME))) {
                 return;
             }
             switch (PngLabels.contentOf(file)) {
@@ -249,10 +262,14 @@ final class LabelFormats {
     /** Each stack tells what it holds itself, since those of frames and of labels often share a folder. */
     private void tiffs(List<LabelFile> files) {
         boolean told = options.formats().equals(Set.of(LabelFormat.TIFF));
-        files.removeIf(file ->
-                isVideo.test(file.location()) || isVideo.test(file.location().parent()));
-        for (List<LabelFile> some : byFolder(files).values()) {
-            boolean stacks = PngLabels.isStack(some.get(some.size() / 2));
+        files.removeIf(file -> isVideo.test(file.location()));
+        for (List<LabelFile> all : byFolder(files).values()) {
+            List<LabelFile> beside = besideFrames(all);
+            if (beside.isEmpty() && isVideo.test(all.get(0).location().parent())) {
+                continue;
+            }
+            boolean stacks = PngLabels.isStack(all.get(all.size() / 2));
+            List<LabelFile> some = stacks || beside.isEmpty() ? all : beside;
             for (List<LabelFile> alike : stacks ? Lists.partition(some, 1) : List.of(some)) {
                 progress.finished(0);
                 if (told || PngLabels.holdsLabels(alike.get(alike.size() / 2))) {
@@ -260,6 +277,14 @@ final class LabelFormats {
                 }
             }
         }
+    }
+
+    /** Those of the files of one folder that are named as the masks of images beside them. */
+    private List<LabelFile> besideFrames(List<LabelFile> files) {
+        Map<String, String> masks = folder.masksIn(files.get(0).location().parent());
+        return files.stream()
+                .filter(file -> masks.containsKey(file.location().name()))
+                .toList();
     }
 
     private static Map<Location, List<LabelFile>> byFolder(List<LabelFile> files) {

@@ -113,7 +113,7 @@ public record LabelSet(
         return switch (format) {
             case YOLO, LABELME, VOC -> images.namedLike(file);
             case COCO, YTVIS, CVAT -> image.frame() < 0 ? images.namedIn(file, image.name()) : Optional.empty();
-            case MOT, PNG, TIFF -> Optional.empty();
+            case MOT, PNG, TIFF, IMAGEJ -> Optional.empty();
         };
     }
 

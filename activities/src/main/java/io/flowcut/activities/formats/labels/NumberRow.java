@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -35,10 +36,7 @@ record NumberRow(LabelFile file, int line, List<String> cells) {
     static List<String> read(LabelFile file, Predicate<NumberRow> reader) {
         List<String> heading = List.of();
         try (InputStream in = new BufferedInputStream(file.open())) {
-            in.mark(2);
-            byte[] start = in.readNBytes(2);
-            in.reset();
-            BufferedReader lines = new BufferedReader(new InputStreamReader(in, TextFile.charset(start)));
+            BufferedReader lines = lines(in);
             int headings = 0;
             boolean begun = false;
             NumberRow doubtful = null;
@@ -72,6 +70,22 @@ record NumberRow(LabelFile file, int line, List<String> cells) {
             throw file.unreadable(e);
         }
         return heading;
+    }
+
+    /** The cells of the first line, in lower case. */
+    static List<String> firstLine(LabelFile file) {
+        try (InputStream in = new BufferedInputStream(file.open())) {
+            return cells(Objects.requireNonNullElse(lines(in).readLine(), "").toLowerCase(Locale.ROOT));
+        } catch (IOException e) {
+            throw file.unreadable(e);
+        }
+    }
+
+    private static BufferedReader lines(InputStream in) throws IOException {
+        in.mark(2);
+        byte[] start = in.readNBytes(2);
+        in.reset();
+        return new BufferedReader(new InputStreamReader(in, TextFile.charset(start)));
     }
 
     static void forEach(LabelFile file, Consumer<NumberRow> reader) {

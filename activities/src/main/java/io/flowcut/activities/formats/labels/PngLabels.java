@@ -15,6 +15,7 @@ import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.Raster;
@@ -192,29 +193,48 @@ final class PngLabels implements LabelReader {
     @Override
     public void read(LabelSink sink) {
         for (LabelFile file : files) {
-            // Tools append a word to the name of the image.
-            String name = file.name().replaceFirst("_cp_masks(?=\\.\\w+$)", "");
+            String name = file.name();
+            String stem = frameOf(file);
             if (format == LabelFormat.PNG) {
-                hand(file, name, -1, PalettePng.decode(file.bytes(), file.toString()), sink);
+                String frame = name.substring(0, name.lastIndexOf('/') + 1) + stem + ".png";
+                hand(file, frame, -1, PalettePng.decode(file.bytes(), file.toString()), sink);
                 continue;
             }
-            String stem = CellTracking.frame(Location.stemOfPath(name).replaceFirst("(?i)[-_](masks?|labels?)$", ""));
             String above = sequence(file)
                     .map(video -> video + "/" + file.location().parent().name() + "/")
                     .orElse(name.substring(0, name.lastIndexOf('/') + 1));
             try (Tiff tiff = tiff(file)) {
                 long[] pages = LabelTiff.frames(tiff, () -> {});
                 for (int i = 0; i < pages.length; i++) {
-                    hand(file, above + stem + ".tif", pages.length == 1 ? -1 : i, LabelTiff.read(tiff, pages[i]), sink);
+                    hand(
+                            file,
+                            above + CellTracking.frame(stem) + ".tif",
+                            pages.length == 1 ? -1 : i,
+                            LabelTiff.read(tiff, pages[i]),
+                            sink);
                 }
             }
         }
     }
 
+    /** The name of the frame or the video that a file labels, without its ending. */
+    private String frameOf(LabelFile file) {
+        String stem = Location.stem(file.location().name());
+        return beside(file).map(Location::stem).orElse(MaskNames.withoutSuffix(stem));
+    }
+
+    private Optional<String> beside(LabelFile file) {
+        return Optional.ofNullable(
+                folder.masksIn(file.location().parent()).get(file.location().name()));
+    }
+
     /** @param page -1 unless the file is a stack */
     private void hand(LabelFile file, String name, int page, LabelMap map, LabelSink sink) {
         Label.Image image = Label.Image.named(name, map.width(), map.height()).at(page);
-        boolean identified = page >= 0 || !NO_IDENTITIES.matcher(file.name()).matches();
+        boolean ofCellpose =
+                file.name().matches("(?s).*_masks\\.\\w+") && beside(file).isPresent();
+        boolean identified =
+                page >= 0 || !(ofCellpose || NO_IDENTITIES.matcher(file.name()).matches());
         unidentified |= !identified;
         String video = file.location().parent().name();
         JsonNode objects = meta.path("videos").path(video).path("objects");

@@ -18,7 +18,18 @@ import java.util.stream.Stream;
  * @param classes the names of class numbers, for labels that come without; may be empty
  * @param option what users type before a word, for messages
  */
-public record ReadOptions(Set<LabelFormat> formats, Set<Variant> variants, List<String> classes, String option) {
+public record ReadOptions(
+        Set<LabelFormat> formats, Set<Variant> variants, List<String> classes, String option, Videos videos) {
+    /**
+     * The videos that labels are read for.
+     *
+     * @param names those of their files and folders, without endings
+     * @param channel the one that was chosen of them, from 1, like the slice; else 0
+     */
+    public record Videos(Set<String> names, int channel, int slice) {
+        static final Videos UNKNOWN = new Videos(Set.of(), 0, 0);
+    }
+
     /** The decisions that readers otherwise take themselves. A format ignores those of other formats. */
     public enum Variant {
         CLASSES_FROM_0,
@@ -56,7 +67,11 @@ public record ReadOptions(Set<LabelFormat> formats, Set<Variant> variants, List<
                 throw Settings.invalid(setting, words, words(pair.stream(), " or "));
             }
         }
-        return new ReadOptions(formats, variants, classes, option);
+        return new ReadOptions(formats, variants, classes, option, Videos.UNKNOWN);
+    }
+
+    public ReadOptions with(Videos others) {
+        return new ReadOptions(formats, variants, classes, option, others);
     }
 
     private static <E extends Enum<E>> Set<E> take(Set<String> words, E[] constants) {

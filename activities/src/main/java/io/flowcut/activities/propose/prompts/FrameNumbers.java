@@ -17,8 +17,13 @@ final class FrameNumbers {
     private final StoredPrompts prompts;
     private final int frames;
     private final Map<String, Integer> byName = new HashMap<>();
+    private final Map<Integer, String> byNumber = new HashMap<>();
     private boolean allNamed = true;
     private @Nullable String unnumbered;
+
+    /** Two images whose names end with the same number, as those of one channel or slice may. */
+    private @Nullable String twice;
+
     private int lowest = Integer.MAX_VALUE;
     private int highest;
 
@@ -39,6 +44,10 @@ final class FrameNumbers {
         if (number < 0) {
             unnumbered = image.name();
         } else {
+            String other = byNumber.putIfAbsent(number, image.name());
+            if (other != null && !other.equals(image.name())) {
+                twice = "\"" + other + "\" and \"" + image.name() + "\"";
+            }
             lowest = Math.min(lowest, number);
             highest = Math.max(highest, number);
         }
@@ -72,6 +81,10 @@ final class FrameNumbers {
         if (unnumbered != null) {
             throw FlowCutException.badInput(
                     file, "\"" + unnumbered + "\" is neither the name nor the number of a frame of this video");
+        }
+        if (twice != null) {
+            throw FlowCutException.badInput(
+                    file, twice + " end with the same number, and not all labels are named like frames of this video");
         }
         int first = prompts.firstFrame() >= 0
                 ? prompts.firstFrame()

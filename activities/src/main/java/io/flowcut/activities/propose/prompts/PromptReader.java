@@ -86,12 +86,25 @@ public final class PromptReader {
             try (LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 Location place = Location.of(path);
                 prompted.putAll(LabelSet.with(
-                        storage, place, options, isVideo, progress, labels -> read(place, labels, some, spill)));
+                        storage,
+                        place,
+                        options.with(named(some)),
+                        isVideo,
+                        progress,
+                        labels -> read(place, labels, some, spill)));
             }
         });
         return videos.stream()
                 .map(video -> prompted.getOrDefault(video.videoId(), video))
                 .toList();
+    }
+
+    private static ReadOptions.Videos named(List<VideoSource> videos) {
+        Set<String> names = videos.stream()
+                .map(video -> Location.stem(Location.of(video.uri()).name()).replaceFirst("(?i)\\.ome$", ""))
+                .collect(Collectors.toSet());
+        FootageConfig first = videos.get(0).settings();
+        return new ReadOptions.Videos(names, first.channel(), first.slice());
     }
 
     /** What was read of each file or folder. */

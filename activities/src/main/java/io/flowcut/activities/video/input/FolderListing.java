@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What lies in a folder, each list in natural order. Names that start with a dot are left out, and so are what this program
@@ -18,10 +19,16 @@ import java.util.Set;
  * @param videos names of what looks like video files by its ending
  * @param folders names of the folders, whatever their ending
  * @param others names of all other files, whose content has to say what they are
+ * @param masks names of masks and other images that were derived from a frame or a video beside them
  * @param outputs whether this program wrote something here
  */
 public record FolderListing(
-        List<String> pictures, List<String> videos, List<String> folders, List<String> others, boolean outputs) {
+        List<String> pictures,
+        List<String> videos,
+        List<String> folders,
+        List<String> others,
+        List<String> masks,
+        boolean outputs) {
     /** Files with one unusual ending that are looked into; where none of so many is an image or video, no other is. */
     private static final int LOOKED_INTO = 100;
     /** Small copies of images and videos that cameras keep beside them. */
@@ -41,17 +48,38 @@ public record FolderListing(
         List<String> videos = new ArrayList<>();
         List<String> folders = new ArrayList<>();
         List<String> others = new ArrayList<>();
+        List<String> masks = new ArrayList<>();
+        Collection<String> derived = MaskNames.noFrames(all);
         Map<InputKind, List<String>> byKind = Map.of(InputKind.PICTURE, pictures, InputKind.VIDEO, videos);
         for (FileSystem.Entry entry : entries) {
             String name = entry.location().name();
             if (!name.startsWith(".") && !own.contains(name) && !name.contains("_cp_masks.")) {
-                List<String> list = entry.folder() ? folders : byKind.getOrDefault(InputKind.of(name), others);
+                List<String> list = entry.folder()
+                        ? folders
+                        : derived.contains(name) ? masks : byKind.getOrDefault(InputKind.of(name), others);
                 list.add(name);
             }
         }
-        List.of(pictures, videos, folders, others).forEach(names -> names.sort(new NaturalOrder()));
+        List.of(pictures, videos, folders, others, masks).forEach(names -> names.sort(new NaturalOrder()));
         boolean outputs = !own.isEmpty() || all.stream().anyMatch(OwnOutputs::isMark);
-        return new FolderListing(pictures, videos, folders, others, outputs);
+        return new FolderListing(pictures, videos, folders, others, masks, outputs);
+    }
+
+    /** The same as earlier releases saw it, which took masks for frames. */
+    public FolderListing withMasks() {
+        return new FolderListing(
+                withMasks(pictures, InputKind.PICTURE),
+                videos,
+                folders,
+                withMasks(others, InputKind.OTHER),
+                List.of(),
+                outputs);
+    }
+
+    private List<String> withMasks(List<String> names, InputKind kind) {
+        return Stream.concat(names.stream(), masks.stream().filter(name -> InputKind.of(name) == kind))
+                .sorted(new NaturalOrder())
+                .toList();
     }
 
     /** The first names of many, for a message. */

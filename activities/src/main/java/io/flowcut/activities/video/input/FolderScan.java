@@ -85,6 +85,9 @@ final class FolderScan {
         }
         above.push(real);
         FolderListing listing = FolderListing.of(files, folder);
+        if (!listing.masks().isEmpty()) {
+            LOG.warn("{}: taken for masks, and not for frames: {}", folder, FolderListing.some(listing.masks(), NAMED));
+        }
         int before = videos;
         if (!listing.pictures().isEmpty()) {
             checkNotMixed(folder, listing);
@@ -125,12 +128,9 @@ final class FolderScan {
             }
         }
         List<String> rest = new ArrayList<>(others.rest());
-        Set<String> named = Set.copyOf(others.videos());
+        StackSets sets = new StackSets(files);
         for (String name : others.videos()) {
-            String labelled = name.replaceFirst("(?i)[-_](masks?|labels?)(?=\\.tiff?$)", "");
-            if (!labelled.equals(name) && named.contains(labelled)) {
-                rest.add(name);
-            } else {
+            if (sets.isNew(folder.resolve(name))) {
                 addLater(folder.resolve(name), Location.stem(name));
             }
         }
@@ -139,6 +139,7 @@ final class FolderScan {
         } else {
             rest.addAll(others.pictures());
         }
+        rest.removeIf(name -> sets.has(folder.resolve(name)));
         // Among exports lie files that nobody takes for a video.
         if (!listing.outputs() || videos > before) {
             warnOfRest(folder, rest);

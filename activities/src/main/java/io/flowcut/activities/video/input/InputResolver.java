@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -24,12 +25,14 @@ import java.util.function.IntConsumer;
 public final class InputResolver {
     private final Storage storage;
     private final FootageConfig footage;
+    private final StackSets sets;
     private final Map<String, String> prompts = new HashMap<>();
 
     /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
         this.footage = footage;
         this.storage = storage;
+        sets = new StackSets(storage.files());
     }
 
     /**
@@ -82,11 +85,22 @@ public final class InputResolver {
             new FolderScan(storage.files(), (video, name) -> sink.accept(Found.at(video, name, place))).scan(place);
             return;
         }
+        // A shell's pattern names all files of a set.
+        if (!sets.isNew(place)) {
+            return;
+        }
         switch (ManifestReader.isPlainList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
             case VIDEO -> sink.accept(Found.at(place, Location.stem(place.name()), place));
             case MANIFEST -> manifests.read(place, sink);
-            case PICTURE ->
-                throw FlowCutException.badInput(shown, "a single image; give the folder that holds the frames");
+            case PICTURE -> {
+                int channels = Tiff.ask(storage.files(), entry, tiff -> Optional.of(TiffStack.channelsOfImage(tiff)))
+                        .orElse(1);
+                String pages = ", whose " + channels
+                        + " pages are declared as channels; if they are frames, save it with the axes TYX, or else";
+                throw FlowCutException.badInput(
+                        shown,
+                        "a single image" + (channels > 1 ? pages : ";") + " give the folder that holds the frames");
+            }
             case OTHER ->
                 throw FlowCutException.badInput(shown, "a file of unknown kind; looked for " + InputKind.LOOKED_FOR);
         }

@@ -159,7 +159,8 @@ final class VideoTable {
             String heading = headings.get(column);
             String cell = row.cell(column);
             // The table of a recorder has the channels of its cameras.
-            boolean applies = !heading.matches("channel|slice") || Tiff.isNamedLikeOne(row.cell(videos));
+            boolean ofFolder = cell.matches("\\d{1,3}") && !row.cell(videos).matches("(?s).*\\.\\w{2,4}");
+            boolean applies = !heading.matches("channel|slice") || Tiff.isNamedLikeOne(row.cell(videos)) || ofFolder;
             if (SETTINGS.containsKey(heading) && !cell.isEmpty() && applies) {
                 footage.put(
                         SETTINGS.get(heading),

@@ -5,7 +5,9 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.image.Calibration;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.FrameTimes;
 import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.LevelRange;
@@ -57,16 +59,21 @@ final class FolderProbe {
         this.storage = storage;
     }
 
-    VideoProber.Result probe(List<FileSystem.Entry> files, StepProgress progress) {
+    VideoProber.Result probe(FolderLayout.Frames chosen, StepProgress progress) {
+        List<FileSystem.Entry> files = chosen.files();
         StepProgress read = progress.counting("frames read", files.size());
-        for (FileSystem.Entry entry : files) {
-            add(entry.location());
+        List<Integer> kept = new ArrayList<>();
+        for (int i = 0; i < files.size(); i++) {
+            add(files.get(i).location(), chosen.page());
+            if (frames.size() > kept.size()) {
+                kept.add(i);
+            }
             read.finished(frames.size());
         }
         if (frames.isEmpty()) {
             throw damaged.get(0);
         }
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(chosen.warnings());
         boolean upright = turned || unusual;
         // People turn a camera while it takes a series; a video has one size.
         if (shown.size() > 1) {
@@ -80,27 +87,40 @@ final class FolderProbe {
                     "the frames were taken with the camera turned in different ways; they are labelled as they are stored");
         }
         FrameSize size = (upright ? shown : stored).keySet().iterator().next();
-        VideoIndex.Folder index = VideoIndex.Folder.of(frames, levels.reading(upright));
+        FolderCalibration stated = new FolderCalibration(storage.files(), files, progress);
+        Calibration calibration = stated.calibration();
+        FrameTimes times = stated.times(kept);
+        warnings.addAll(stated.warnings());
+        times.warning().ifPresent(warnings::add);
+        VideoIndex.Folder index = new VideoIndex.Folder(
+                frames,
+                levels.reading(upright),
+                chosen.page(),
+                times.interval(),
+                times.seconds(),
+                calibration.pixelAspect());
         if (!damaged.isEmpty()) {
             String cause = StringUtils.substringAfterLast(damaged.get(0).getMessage(), ": ");
             warnings.add("left out, since damaged: " + FolderListing.some(damagedNames, NAMED) + " (" + cause + ")");
         }
-        return new VideoProber.Result(index.digest(), size, index, warnings, Optional.empty(), survey);
+        return new VideoProber.Result(
+                index.digest(), size, index, warnings, Optional.empty(), survey, calibration.pixelSize());
     }
 
-    private void add(Location place) {
+    private void add(Location place, int page) {
         String file = place.toString();
         byte[] content;
         ImageDecoder.Seen seen;
         try {
             content = FolderFrames.read(storage, place);
-            seen = decoder.look(file, content, levels);
+            byte[] encoded = FolderFrames.beginningWith(page, place, content);
+            seen = decoder.look(file, encoded, levels);
             boolean otherSize = !stored.isEmpty() && !stored.containsKey(seen.stored());
             if (levels.isNarrow() || !seen.orientation().equals(Orientation.AS_STORED) || otherSize) {
                 survey = Optional.empty();
             }
             if (decodes && !levels.isNarrow()) {
-                RgbImage image = decoder.decode(file, content, ImageReading.AS_STORED, WorkingFrames.LARGEST);
+                RgbImage image = decoder.decode(file, encoded, ImageReading.AS_STORED, WorkingFrames.LARGEST);
                 survey.ifPresent(one -> one.add(SmallImage.of(image), Orientation.AS_STORED));
             }
         } catch (FlowCutException e) {

@@ -4,11 +4,9 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.decode.ToneMap;
-import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -17,10 +15,7 @@ import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +70,7 @@ public record VideoProber(Storage storage, Clock clock) {
      * The whole video.
      *
      * @param survey has seen all frames, whole; empty where they were not decoded on the way
+     * @param pixelSize as in {@link Footage}
      */
     record Result(
             String digest,
@@ -82,7 +78,19 @@ public record VideoProber(Storage storage, Clock clock) {
             VideoIndex index,
             List<String> warnings,
             Optional<ToneMap> hdr,
-            Optional<Survey> survey) {}
+            Optional<Survey> survey,
+            double pixelSize) {
+        /** Of a video without a scale. */
+        Result(
+                String digest,
+                FrameSize size,
+                VideoIndex index,
+                List<String> warnings,
+                Optional<ToneMap> hdr,
+                Optional<Survey> survey) {
+            this(digest, size, index, warnings, hdr, survey, 0);
+        }
+    }
 
     /** What would be labelled of a video, and how many of these frames there are in a second. */
     public record Length(LabelledFrames labelled, double rate) {}
@@ -99,8 +107,11 @@ public record VideoProber(Storage storage, Clock clock) {
      */
     public VideoInfo probe(VideoSource source, StepProgress progress) {
         FileSystem.Entry entry = entry(source);
-        List<FileSystem.Entry> files = entry.folder() ? frames(source, entry.location()) : List.of(entry);
-        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, files, source.choice());
+        StackProbe stack = new StackProbe(storage, entry, clock, progress);
+        FolderLayout.Frames files = entry.folder()
+                ? new FolderVideos(storage, entry.location(), clock).frames(source)
+                : FolderLayout.Frames.of(stack.files());
+        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, files.files(), source.choice());
         Optional<VideoInfo> known = cache.find(source);
         if (known.isPresent()) {
             return known.get();
@@ -108,9 +119,8 @@ public record VideoProber(Storage storage, Clock clock) {
         Selection selection = new Selection(source, storage.artifacts());
         boolean whole = !source.settings().restricts();
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
-        StackProbe stack = new StackProbe(storage, entry, clock, progress);
         if (stack.applies()) {
-            return views.process(stack.probe(source.settings(), /* decodes= */ true));
+            return views.process(stack.probe(source, /* decodes= */ true));
         }
         Function<FileProbe.Effort, Result> read = effort -> entry.folder()
                 ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, progress)
@@ -136,12 +146,9 @@ public record VideoProber(Storage storage, Clock clock) {
         StackProbe stack = new StackProbe(storage, entry, clock, frames -> {});
         VideoIndex index;
         if (entry.folder()) {
-            List<VideoIndex.Frame> unread = frames(source, entry.location()).stream()
-                    .map(file -> new VideoIndex.Frame(file.location().name(), ""))
-                    .toList();
-            index = new VideoIndex.Folder(unread, null);
+            index = new FolderVideos(storage, entry.location(), clock).unread(source);
         } else if (stack.applies()) {
-            index = stack.probe(source.settings(), /* decodes= */ false).index();
+            index = stack.probe(source, /* decodes= */ false).index();
         } else {
             index = new FileProbe(storage, entry, selection, frames -> {})
                     .probe(FileProbe.Effort.COUNT)
@@ -151,12 +158,17 @@ public record VideoProber(Storage storage, Clock clock) {
         return new Length(labelled, Selection.rate(labelled, index.seconds()));
     }
 
-    /** A video that was labelled under a digest. Of a stack, that tells the channel and the slice, so that outputs and datasets need not. */
+    /**
+     * A video that was labelled under a digest. Of a stack or a folder, that tells the channel, the slice and whether an earlier release read it
+     * otherwise, so that outputs and datasets need not.
+     */
     public VideoSource asLabelled(VideoSource source, String digest) {
-        StackProbe stack = new StackProbe(storage, entry(source), clock, frames -> {});
-        return stack.applies()
-                ? source.with(stack.giving(digest, source.settings())).asStack()
-                : source;
+        FileSystem.Entry entry = entry(source);
+        if (entry.folder()) {
+            return new FolderVideos(storage, entry.location(), clock).giving(digest, source);
+        }
+        StackProbe stack = new StackProbe(storage, entry, clock, frames -> {});
+        return stack.applies() ? stack.giving(digest, source).asStack() : source;
     }
 
     private FileSystem.Entry entry(VideoSource source) {
@@ -168,33 +180,5 @@ public record VideoProber(Storage storage, Clock clock) {
             throw FlowCutException.badInput(place, "a list of frames needs a folder, and this is a file");
         }
         return entry;
-    }
-
-    private List<FileSystem.Entry> frames(VideoSource source, Location folder) {
-        Map<String, FileSystem.Entry> found = new HashMap<>();
-        storage.files().list(folder, entry -> found.put(entry.location().name(), entry));
-        List<String> names = source.frameList().isPresent()
-                ? List.of(
-                        StoredJson.read(storage.artifacts(), source.frameList().get(), String[].class))
-                : FolderListing.of(storage.files(), folder, found.values()).frames(storage.files(), folder);
-        if (names.isEmpty()) {
-            throw FlowCutException.badInput(folder, "no frames in this folder; looked for jpg, png, tif, bmp and webp");
-        }
-        List<FileSystem.Entry> frames = new ArrayList<>(names.size());
-        Map<String, String> byStem = new HashMap<>();
-        for (String name : names) {
-            Location file = folder.resolve(name);
-            // Masks are named by the frame without its ending, so that two such names would write the same file.
-            String other = byStem.putIfAbsent(Location.stem(name), name);
-            if (other != null) {
-                throw FlowCutException.badInput(file, "has the same name as " + other + " but for the ending");
-            }
-            FileSystem.Entry frame = found.get(name);
-            if (frame == null) {
-                throw FlowCutException.badInput(file, "the frame is missing");
-            }
-            frames.add(frame);
-        }
-        return frames;
     }
 }

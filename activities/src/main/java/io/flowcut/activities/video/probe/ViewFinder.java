@@ -79,8 +79,8 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
                 found.idle(),
                 whole.hdr().map(ToneMap::name).orElse(Footage.SDR),
                 toneMapped,
-                whole.index() instanceof VideoIndex.Stack stack ? stack.interval() : 0,
-                whole.index() instanceof VideoIndex.Stack stack ? stack.pixelSize() : 0,
+                whole.index() instanceof VideoIndex.TimeLapse lapse ? lapse.interval() : 0,
+                whole.pixelSize(),
                 whole.index().hasTimes() ? Footage.FROM_FILE : Footage.ASSUMED);
         boolean plain = layout.hasAllPixels()
                 && layout.labelled().equals(LabelledFrames.all(frames))

@@ -33,6 +33,23 @@ class LabelImagesTest {
     }
 
     @Test
+    void aFolderOfStacksIsAVideoForEachAndFramesBesideThemAreNone() throws IOException {
+        Path labels = TestData.golden("tiff/plain_labels.tif");
+        for (String name : List.of("a", "b")) {
+            Files.copy(labels, folder.resolve(name + ".tif"));
+        }
+        assertThat(DatasetFinder.open(folder).videos())
+                .extracting(video -> video.name() + " " + video.frames())
+                .containsExactly("a 5", "b 5");
+        assertThat(DatasetFinder.groundTruth(folder, /* preferMasks= */ true)).containsOnlyKeys("a", "b");
+        for (String name : List.of("a", "b")) {
+            Files.move(folder.resolve(name + ".tif"), folder.resolve(name + "_labels.tif"));
+            Files.copy(TestData.golden("tiff/plain.tif"), folder.resolve(name + ".tif"));
+        }
+        assertThat(tracks(folder)).isEqualTo(tracks(labels));
+    }
+
+    @Test
     void theChallengesLayoutKeepsItsLabelsAndParentsThroughYouTubeVis() {
         Exports.write(ExportFormat.ytvis, DatasetFinder.open(CELLS), folder.resolve("cells.json"));
         Exports.write(ExportFormat.ctc, DatasetFinder.open(folder.resolve("cells.json")), folder.resolve("results"));

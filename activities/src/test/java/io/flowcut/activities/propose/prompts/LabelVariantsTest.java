@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.workflows.video.VideoSource;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +62,33 @@ class LabelVariantsTest {
         return IntStream.range(0, ends.length)
                 .mapToObj(i -> "1," + (i + 1) + ",11,7,20,12," + ends[i] + "\n")
                 .collect(Collectors.joining());
+    }
+
+    @Test
+    void masksBesideTheFramesOfTheVideoAreItsLabels() throws IOException {
+        VideoSource video = job.video("beside");
+        LabelMap mask = LabelMap.deep(80, 60, i -> i < 3 ? 4 : 0);
+        try (OutputStream out = Files.newOutputStream(job.file("videos/beside/stillc_masks.tif", ""))) {
+            LabelTiff.write(List.of(mask), out);
+        }
+        assertThat(job.objects(job.read("videos/beside", "", 0, List.of(), video)))
+                .containsExactly("2: 0 null 0,0 3x1 MASK");
+        Files.write(job.file("videos/beside/stilld-label.png", ""), PalettePng.encode(mask));
+        assertThat(job.objects(job.read("videos/beside", "png", 0, List.of(), video)))
+                .containsExactly("3: 4 null 0,0 3x1 MASK");
+    }
+
+    @Test
+    void tablesOfKeypointsAreRefusedByName() {
+        VideoSource video = job.video("mice");
+        job.file("found.csv", "scorer,DLC,DLC,DLC\nbodyparts,nose,nose,nose\ncoords,x,y,likelihood\n0,10.5,20.5,0.9\n");
+        job.file(
+                "marked.csv",
+                "scorer,,,me,me\nbodyparts,,,nose,nose\ncoords,,,x,y\nlabeled-data,mice,img1.png,10.5,20.5\n");
+        for (String file : List.of("found.csv", "marked.csv")) {
+            assertThatThrownBy(() -> job.read(file, "", 0, List.of(), video))
+                    .hasMessageContaining("holds DeepLabCut's keypoints");
+        }
     }
 
     @Test

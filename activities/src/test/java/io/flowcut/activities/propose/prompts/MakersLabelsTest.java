@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.labels.Shape;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.testing.MakersPython;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoSource;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,29 +131,11 @@ class MakersLabelsTest {
 
     @BeforeAll
     static void export() throws Exception {
-        write("FLOWCUT_READERS_PYTHON", "datumaro", "supervision", "label-studio");
-        write("FLOWCUT_DETECTORS_PYTHON", "ultralytics");
+        MakersPython.run(MakersPython.READERS, "/labels/makers.py", folder, "datumaro", "supervision", "label-studio");
+        MakersPython.run("FLOWCUT_DETECTORS_PYTHON", "/labels/makers.py", folder, "ultralytics");
         job = new Prompted(folder);
         pond = new VideoSource(
                 "pond", Location.of(folder.resolve("videos/pond")).uri(), Optional.empty());
-    }
-
-    private static void write(String variable, String... tools) throws Exception {
-        String python = System.getenv(variable);
-        if (python == null && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
-            throw new IllegalStateException(variable + " is not set");
-        }
-        Assumptions.assumeTrue(python != null, "skipped: " + variable + " names no Python with the makers' tools");
-        Path script =
-                Path.of(MakersLabelsTest.class.getResource("/labels/makers.py").toURI());
-        Path log = folder.resolve("log.txt");
-        Process process = new ProcessBuilder(
-                        Stream.concat(Stream.of(python, "-B", script.toString(), folder.toString()), Stream.of(tools))
-                                .toList())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        assertThat(process.waitFor()).as(Files.readString(log)).isZero();
     }
 
     @AfterAll
