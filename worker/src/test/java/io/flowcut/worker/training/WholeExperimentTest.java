@@ -171,7 +171,10 @@ class WholeExperimentTest {
         mlflow.post(
                 "/api/2.0/mlflow/experiments/create", "{\"name\":\"google\",\"artifact_location\":\"gs://bucket/x\"}");
         String data = AssembledFolder.write(folder.resolve("data")).toString();
-        Run trained = succeed("train", "--data", data, "--out", path("trained"), "--set", "training.steps=5");
+        String[] train = {
+            "train", "--data", data, "--out", path("trained"), "--register=remedy", "--set=training.steps=5"
+        };
+        Run trained = succeed(train);
         assertThat(trained.err().lines().findFirst().orElseThrow())
                 .contains("will not be registered", "gs://bucket/x", "MLFLOW_EXPERIMENT_NAME");
         assertThat(values(last(experiment, "train"), "metrics")).containsKey("round/steps");
@@ -179,17 +182,7 @@ class WholeExperimentTest {
         // The remedy.
         experiment = "served";
         FakeTraining again = new FakeTraining();
-        Run registered = TrainingProgram.run(
-                environment(),
-                again,
-                "train",
-                "--data",
-                data,
-                "--out",
-                path("trained"),
-                "--register=remedy",
-                "--set",
-                "training.steps=5");
+        Run registered = TrainingProgram.run(environment(), again, train);
         assertThat(again.steps.get()).isZero();
         assertThat(registered.out() + registered.err()).doesNotContain("tracking");
         String run = last(experiment, "train").at("/info/run_id").asText();
