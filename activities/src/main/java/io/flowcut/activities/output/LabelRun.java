@@ -69,9 +69,17 @@ public record LabelRun(
         }
     }
 
-    public record Config(Matching matching) {
+    /** @param footage null in formats 1 and 2 */
+    public record Config(Matching matching, @Nullable Part footage) {
         public Config {
             require("matching", matching);
+        }
+    }
+
+    /** The settings {@code footage.*} of the run. A manifest may give a video others. */
+    public record Part(String region) {
+        public Part {
+            region = region == null ? "" : region;
         }
     }
 

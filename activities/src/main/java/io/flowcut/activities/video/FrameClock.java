@@ -2,6 +2,7 @@ package io.flowcut.activities.video;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.IntUnaryOperator;
 
@@ -11,21 +12,37 @@ import java.util.function.IntUnaryOperator;
  * @param isKnown false where the usual rate was assumed
  * @param spans gives the frame of the {@link View} whose masks a frame has
  * @param pixelAspect width over height of a pixel
+ * @param warnings where the video allows other times as well, a line each
  */
-public record FrameClock(IntToDoubleFunction times, boolean isKnown, IntUnaryOperator spans, double pixelAspect) {
+public record FrameClock(
+        IntToDoubleFunction times, boolean isKnown, IntUnaryOperator spans, double pixelAspect, List<String> warnings) {
     /** Of frames about which nothing is known. */
     public static final FrameClock USUAL =
-            new FrameClock(frame -> frame / VideoIndex.USUAL_RATE, false, frame -> frame, 1);
+            new FrameClock(frame -> frame / VideoIndex.USUAL_RATE, false, frame -> frame, 1, List.of());
 
     public static FrameClock of(VideoInfo video, ArtifactStore store) {
-        VideoIndex index = RecentIndices.read(store, video.index());
+        VideoIndex index = VideoIndex.of(video, store);
         return new FrameClock(
-                index.seconds(), index.hasTimes(), View.of(video, store)::at, VideoIndex.pixelAspect(video, store));
+                index.seconds(),
+                index.hasTimes(),
+                View.of(video, store)::at,
+                VideoIndex.pixelAspect(video, store),
+                index.timeWarnings());
     }
 
     /** The same with a constant number of frames a second. */
     public FrameClock at(double rate) {
-        return new FrameClock(frame -> frame / rate, true, spans, pixelAspect);
+        return new FrameClock(frame -> frame / rate, true, spans, pixelAspect, List.of());
+    }
+
+    /** The same where the times are a guess. */
+    public FrameClock assumed() {
+        return new FrameClock(times, false, spans, pixelAspect, warnings);
+    }
+
+    /** The same where frames share their masks as those of another clock do. */
+    public FrameClock sharing(FrameClock other) {
+        return new FrameClock(times, isKnown, other.spans, pixelAspect, warnings);
     }
 
     /** Since the first frame of the video. */

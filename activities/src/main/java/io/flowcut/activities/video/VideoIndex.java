@@ -15,9 +15,7 @@ import io.flowcut.activities.image.ImageReading;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.Arrays;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.IntToDoubleFunction;
@@ -45,6 +43,11 @@ public sealed interface VideoIndex {
     /** Whether {@link #seconds} come from the video, and not from {@link #USUAL_RATE}. Tables say which, and warn of the second. */
     default boolean hasTimes() {
         return false;
+    }
+
+    /** Where the video allows other {@link #seconds} as well, a line each. */
+    default List<String> timeWarnings() {
+        return List.of();
     }
 
     /** Frames a second to play it at; empty where it does not say, and for a time-lapse. */
@@ -153,6 +156,8 @@ public sealed interface VideoIndex {
      *     since labels were made once of frames that were only turned. Null for any other file, whose digest this is
      * @param toneMapped whether its frames are HDR, and read as SDR
      * @param pixelAspect width over height of a pixel of an anamorphic video; else 0
+     * @param times null where the time stamps are times. Those of a raw stream only number its packets, and this has the time of each
+     *     frame in units of the time base. Empty where the file states no frame rate
      */
     record File(
             long size,
@@ -167,28 +172,44 @@ public sealed interface VideoIndex {
             String content,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean toneMapped,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) double pixelAspect)
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) double pixelAspect,
+            @JsonInclude(JsonInclude.Include.NON_NULL) long @Nullable [] times)
             implements VideoIndex {
+
+        private long[] stamps() {
+            return times == null ? timestamps : times;
+        }
+
+        private Timeline timeline() {
+            return Timeline.of(stamps(), (double) timeBaseNumerator / timeBaseDenominator);
+        }
 
         @Override
         public IntToDoubleFunction seconds() {
-            if (seekable) {
-                return frame -> (double) (timestamps[frame] - timestamps[0]) * timeBaseNumerator / timeBaseDenominator;
-            }
-            double rate = rate().orElse(USUAL_RATE);
-            return frame -> frame / rate;
+            return hasTimes()
+                    ? timeline().seconds(stamps(), timeBaseNumerator, timeBaseDenominator)
+                    : VideoIndex.super.seconds();
         }
 
         @Override
         public boolean hasTimes() {
-            return seekable || rate().isPresent();
+            return timeline().isTimed();
+        }
+
+        @Override
+        public List<String> timeWarnings() {
+            return timeline().warnings();
         }
 
         @Override
         public OptionalDouble rate() {
-            LongSummaryStatistics times = Arrays.stream(timestamps).summaryStatistics();
-            double units = (double) times.getMax() - times.getMin();
-            return playable((frames() - 1) / (units * timeBaseNumerator / timeBaseDenominator));
+            int last = frames() - 1;
+            return hasTimes() ? playable(last / seconds().applyAsDouble(last)) : OptionalDouble.empty();
+        }
+
+        /** Earlier releases gave every raw stream 25 frames a second, and an index like that of an AVI file of this rate. */
+        public boolean mayBeEarlierRawStream() {
+            return times == null && timeBaseNumerator == 1 && timeBaseDenominator == USUAL_RATE;
         }
 
         public static String mirrored(String content) {
@@ -213,7 +234,8 @@ public sealed interface VideoIndex {
                             seekable,
                             null,
                             toneMapped,
-                            pixelAspect))
+                            pixelAspect,
+                            times))
                     : Optional.empty();
         }
     }
@@ -319,6 +341,11 @@ public sealed interface VideoIndex {
         return index instanceof Folder folder
                 ? new FolderFrames(storage, place, folder, size, longest, new ImageDecoder())
                 : new FileFrames(storage, info, (File) index, size, decoders);
+    }
+
+    /** The index of a video or of a view. */
+    static VideoIndex of(VideoInfo info, ArtifactStore store) {
+        return RecentIndices.read(store, info.index());
     }
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */

@@ -21,6 +21,9 @@ public final class TestVideo {
     private long[] timestamps = {};
     private IntFunction<RgbImage> pictures;
     private int bitrate = 2_000_000;
+    private double rate = 25;
+    private int bFrames = -1;
+    private double pixelAspect;
 
     private TestVideo(String format, int codec, int pixelFormat, int width, int height) {
         this.format = format;
@@ -41,6 +44,10 @@ public final class TestVideo {
 
     public static TestVideo mpeg4(String format, int width, int height) {
         return new TestVideo(format, avcodec.AV_CODEC_ID_MPEG4, avutil.AV_PIX_FMT_YUV420P, width, height);
+    }
+
+    public static TestVideo mpeg2(String format, int width, int height) {
+        return new TestVideo(format, avcodec.AV_CODEC_ID_MPEG2VIDEO, avutil.AV_PIX_FMT_YUV420P, width, height);
     }
 
     public static TestVideo vp9(String format, int width, int height) {
@@ -78,6 +85,23 @@ public final class TestVideo {
         return this;
     }
 
+    public TestVideo perSecond(double frames) {
+        rate = frames;
+        return this;
+    }
+
+    /** Frames are then stored in another order than they are shown. */
+    public TestVideo withBFrames() {
+        bFrames = 2;
+        return this;
+    }
+
+    /** Width over height of a pixel. */
+    public TestVideo pixelAspect(double ratio) {
+        pixelAspect = ratio;
+        return this;
+    }
+
     /** Time stamps of the frames in microseconds, instead of 25 frames a second. */
     public TestVideo at(long... microseconds) {
         timestamps = microseconds;
@@ -90,7 +114,9 @@ public final class TestVideo {
             recorder.setFormat(format);
             recorder.setVideoCodec(codec);
             recorder.setPixelFormat(pixelFormat);
-            recorder.setFrameRate(timestamps.length == 0 ? 25 : 1000);
+            recorder.setFrameRate(timestamps.length == 0 ? rate : 1000);
+            recorder.setMaxBFrames(bFrames);
+            recorder.setAspectRatio(pixelAspect);
             recorder.setGopSize(keyEvery);
             recorder.setVideoBitrate(bitrate);
             recorder.start();

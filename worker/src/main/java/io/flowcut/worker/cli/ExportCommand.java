@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.corrections.EarlierScores;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.export.DatasetImages;
@@ -112,7 +113,7 @@ final class ExportCommand extends BaseCommand {
             names = "--scale",
             paramLabel = "LENGTH",
             description =
-                    "table: the length of a pixel, such as 0.65um, or 40cm/512 where 512 pixels are 40 cm; default: that of a TIFF stack, else 1px.")
+                    "table: the length of a pixel, such as 0.65um, or 40cm/512 where 512 pixels are 40 cm. If pixels are not square, end it in :across or :down. Default: that of the file, else 1px.")
     private Optional<String> scale = Optional.empty();
 
     @Option(
@@ -182,6 +183,8 @@ final class ExportCommand extends BaseCommand {
         }
         DatasetPart dataset = new DatasetPart(
                 DatasetFinder.open(path, split.name()), run.map(LabelRun::byId).orElse(Map.of()));
+        Optional<EarlierScores> earlier = run.map(one -> new EarlierScores(files, folder, one));
+        earlier.ifPresent(dataset::scoreEarlierMasks);
         video.ifPresent(dataset::keepVideo);
         if (!classes) {
             dataset.dropClasses();
@@ -207,6 +210,10 @@ final class ExportCommand extends BaseCommand {
             printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
+        earlier.flatMap(scores -> scores.unknown().stream().findFirst())
+                .filter(name -> format == ExportFormat.table)
+                .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"
+                        + " row is checked; label the video again"));
         if (!complete
                 && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
                 && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {

@@ -6,6 +6,7 @@ import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline;
+import io.flowcut.workflows.config.Settings;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,14 @@ public final class RootCommand extends BaseCommand {
         this.pipeline = pipeline;
     }
 
+    private static double decimal(String text) {
+        try {
+            return Settings.decimal(text);
+        } catch (NumberFormatException e) {
+            throw new CommandLine.TypeConversionException("'" + text + "' is not a number such as 1.5");
+        }
+    }
+
     /** The program with all commands, whose steps the pipeline carries out. */
     public static CommandLine commandLine(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
         Terminal.jsonLog = false;
@@ -85,6 +94,7 @@ public final class RootCommand extends BaseCommand {
         RootCommand root = new RootCommand(terminal, environment, pipeline);
         CommandLine program = new CommandLine(root)
                 .registerConverter(Path.class, text -> SpelledPath.onDisk(Path.of(text)))
+                .registerConverter(double.class, RootCommand::decimal)
                 .registerConverter(Preset.class, ConfigOptions::preset)
                 .setOut(terminal.out())
                 .setErr(terminal.err())

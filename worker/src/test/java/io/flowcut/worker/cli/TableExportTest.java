@@ -2,13 +2,17 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
@@ -26,6 +30,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -59,12 +65,13 @@ class TableExportTest extends CommandTest {
     private void labels(String video, Track... tracks) throws IOException {
         List<String> classes =
                 Stream.of(tracks).map(Track::className).distinct().toList();
+        int frames = Stream.of(tracks).mapToInt(track -> track.span().end()).reduce(20, Math::max);
         Files.createDirectories(folder.resolve("labels"));
         try (YouTubeVisWriter writer = new YouTubeVisWriter(
                 Files.newOutputStream(folder.resolve("labels/annotations.json")), "", "", null, classes)) {
-            writer.video(WIDTH, HEIGHT, Collections.nCopies(20, video + "/0.jpg"));
+            writer.video(WIDTH, HEIGHT, Collections.nCopies(frames, video + "/0.jpg"));
             for (Track track : tracks) {
-                writer.annotation(1, new FrameRange(0, 20), track, track.id() == 2);
+                writer.annotation(1, new FrameRange(0, frames), track, track.id() == 2);
             }
         }
     }
@@ -106,18 +113,18 @@ class TableExportTest extends CommandTest {
                 .isZero();
 
         assertThat(folder.resolve("tables/positions.csv")).hasContent("""
-                video,frame,time,track,class,score,checked,x,y,left,top,width,height,area,major_axis,minor_axis,orientation,speed,unit
-                cage,0,0.0,1,object,0.75,false,10.0,25.0,5.0,22.5,10.0,5.0,50.0,11.547,5.7735,0.0,,cm
-                cage,1,0.1,1,object,0.75,false,13.0,29.0,8.0,26.5,10.0,5.0,50.0,11.547,5.7735,0.0,50.0,cm
-                cage,3,0.3,1,object,0.75,false,75.0,25.0,70.0,22.5,10.0,5.0,50.0,11.547,5.7735,0.0,,cm
-                cage,4,0.4,1,object,0.75,false,75.0,27.0,70.0,24.5,10.0,5.0,50.0,11.547,5.7735,0.0,20.0,cm
-                cage,1,0.1,2,object,0.75,true,20.0,25.0,15.0,22.5,10.0,5.0,50.0,11.547,5.7735,0.0,,cm
+                video,frame,time,track,class,score,checked,x,y,left,top,width,height,area,major_axis,minor_axis,orientation,speed,unit,time_source,scale_source
+                cage,0,0.0,1,object,0.75,false,10.0,25.0,5.0,22.5,10.0,5.0,50.0,11.547,5.7735,0.0,,cm,option,option
+                cage,1,0.1,1,object,0.75,false,13.0,29.0,8.0,26.5,10.0,5.0,50.0,11.547,5.7735,0.0,50.0,cm,option,option
+                cage,3,0.3,1,object,0.75,false,75.0,25.0,70.0,22.5,10.0,5.0,50.0,11.547,5.7735,0.0,,cm,option,option
+                cage,4,0.4,1,object,0.75,false,75.0,27.0,70.0,24.5,10.0,5.0,50.0,11.547,5.7735,0.0,20.0,cm,option,option
+                cage,1,0.1,2,object,1.0,true,20.0,25.0,15.0,22.5,10.0,5.0,50.0,11.547,5.7735,0.0,,cm,option,option
                 """);
         assertThat(folder.resolve("tables/tracks.csv")).hasContent("""
                 video,track,class,score,checked,parent,first_frame,last_frame,start_time,end_time,frames,gaps,duration,\
-                distance,displacement,mean_speed,max_speed,mean_area,unit
-                cage,1,object,0.75,false,,0,4,0.0,0.4,4,1,0.4,7.0,65.0308,35.0,50.0,50.0,cm
-                cage,2,object,0.75,true,1,1,1,0.1,0.1,1,0,0.1,0.0,0.0,,,50.0,cm
+                distance,displacement,mean_speed,max_speed,mean_area,unit,time_source,scale_source,checked_frames
+                cage,1,object,0.75,false,,0,4,0.0,0.4,4,1,0.4,7.0,65.0308,35.0,50.0,50.0,cm,option,option,0
+                cage,2,object,1.0,true,1,1,1,0.1,0.1,1,0,0.1,0.0,0.0,,,50.0,cm,option,option,1
                 """);
         assertThat(folder.resolve("tables/positions.parquet")).isNotEmptyFile();
         assertThat(err.toString()).isEmpty();
@@ -138,6 +145,9 @@ class TableExportTest extends CommandTest {
         assertThat(column("positions", "time")).containsExactly("0.0", "300.0", "600.0");
         assertThat(column("positions", "speed")).containsExactly("", "0.1", "");
         assertThat(column("tracks", "unit")).containsExactly("um");
+        assertThat(column("tracks", "time_source")).containsExactly("file");
+        assertThat(column("tracks", "scale_source")).containsExactly("file");
+        assertThat(err.toString()).contains("well: its times and scale are as an earlier release read them");
         assertThat(export("--scale", "1px")).isZero();
         assertThat(numbers("positions", "x")).containsExactly(20, 80, 180);
     }
@@ -152,6 +162,94 @@ class TableExportTest extends CommandTest {
         assertThat(export()).isZero();
         assertThat(numbers("positions", "orientation")).containsExactly(45, 90);
         assertThat(err.toString()).contains("cage: the frames have no times, and count as 25 a second");
+        assertThat(column("tracks", "time_source")).containsExactly("assumed");
+        assertThat(column("tracks", "scale_source")).containsExactly("pixels");
+    }
+
+    @Test
+    void numbersMayHaveADecimalCommaUnlessItMaySeparateThousands() throws IOException {
+        labels("cage", along(1, 20, 120));
+        for (String scale : List.of("0,65um", "0,650 µm", "6,5um/10", "0,325um/0,5px")) {
+            assertThat(export("--scale", scale, "--frame-rate", "1/2,5"))
+                    .as(scale)
+                    .isZero();
+            assertThat(numbers("tracks", "mean_speed")).as(scale).containsExactly(26);
+        }
+        assertThat(export("--scale", "1,625um")).isEqualTo(ExitCode.USAGE);
+        assertThat(export("--frame-rate", "0,125")).isZero();
+        assertThat(numbers("tracks", "end_time")).containsExactly(8);
+        assertThat(export("--frame-rate", "1,000")).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void onlyTheMasksThatAPersonGaveAreCheckedAndHaveTheScoreOne() throws IOException {
+        List<TrackMask> masks = along(2, 20, 30, 40, 50).masks().stream()
+                .map(mask -> new TrackMask(mask.frame(), mask.mask(), mask.frame() % 2 == 0 ? 1 : 0.8))
+                .toList();
+        labels("cage", new Track(2, 1, masks));
+
+        assertThat(export()).isZero();
+
+        assertThat(column("positions", "checked")).containsExactly("true", "false", "true", "false");
+        assertThat(numbers("positions", "score")).containsExactly(1, 0.8, 1, 0.8);
+        assertThat(column("tracks", "checked")).containsExactly("false");
+        assertThat(numbers("tracks", "checked_frames")).containsExactly(2);
+        assertThat(numbers("tracks", "score")).containsExactly(0.9);
+        succeed("export", path("labels"), "--format", "coco", "--out", path("coco.json"));
+        assertThat(json("coco.json").findValuesAsText("score")).containsExactly("1.0", "0.8", "1.0", "0.8");
+        succeed("export", path("labels"), "--format", "mot", "--out", path("mot.txt"));
+        assertThat(folder.resolve("mot.txt")).content().contains("1.0000", "0.8000");
+        succeed("export", path("labels"), "--format", "rle", "--out", path("masks.jsonl"));
+        assertThat(folder.resolve("masks.jsonl")).content().contains("\"score\":1.0", "\"score\":0.8");
+    }
+
+    @Test
+    void aReleasedOutputKeepsItsColumnsAndItsCorrectionsTellWhichRowsAreChecked() throws IOException {
+        unpackRelease("efefd03e");
+        List<String> released = Files.readAllLines(folder.resolve("tables/positions.csv"));
+
+        assertThat(export("--zone", "left=0,0,50%,100%")).as(err.toString()).isZero();
+
+        assertThat(Files.readAllLines(folder.resolve("tables/positions.csv")))
+                .zipSatisfy(released, (row, before) -> assertThat(row).startsWith(before + ","));
+
+        // As if the first mask of a track were a model's.
+        JsonNode corrections = json("labels/checked/cells.json");
+        ((ObjectNode) corrections.at("/tracks/0/track/masks/0")).put("score", 0.7);
+        Files.writeString(folder.resolve("labels/checked/cells.json"), corrections.toString());
+        assertThat(export()).as(err.toString()).isZero();
+        assertThat(column("positions", "checked")).startsWith("false", "true").containsOnlyOnce("false");
+        assertThat(numbers("positions", "score")).startsWith(0.7, 1);
+    }
+
+    /** The distance of a disc of 14 pixels with a ragged edge, which is at x and y in each of 300 frames. */
+    private double distance(IntToDoubleFunction x, IntToDoubleFunction y) throws IOException {
+        Random random = new Random(1);
+        List<TrackMask> masks = new ArrayList<>();
+        for (int t = 0; t < 300; t++) {
+            BinaryMask disc = BinaryMask.empty(WIDTH, HEIGHT);
+            double centreX = x.applyAsDouble(t);
+            double centreY = y.applyAsDouble(t);
+            for (int row = (int) centreY - 9; row < centreY + 9; row++) {
+                for (int column = (int) centreX - 9; column < centreX + 9; column++) {
+                    boolean inside = Math.hypot(column - centreX, row - centreY) < 7 + 0.2 * random.nextGaussian();
+                    disc.pixels()[row * WIDTH + column] = (byte) (inside ? 1 : 0);
+                }
+            }
+            masks.add(new TrackMask(t, Rle.encode(disc), 1));
+        }
+        labels("cage", new Track(1, 1, masks));
+        assertThat(export()).as(err.toString()).isZero();
+        return numbers("tracks", "distance")[0];
+    }
+
+    @Test
+    void jitterAtRestAddsNoDistanceWhileSlowAndWindingWalksKeepTheirs() throws IOException {
+        assertThat(distance(t -> 20 + 2 * Math.min(t, 30) + 0.4 * Math.sin(t), t -> 50))
+                .isCloseTo(60, withinPercentage(5));
+        assertThat(distance(t -> 20 + 0.05 * t, t -> 50)).isCloseTo(15, withinPercentage(10));
+        assertThat(distance(t -> 50 + 6 * Math.cos(t / 10.0), t -> 50 + 6 * Math.sin(t / 10.0)))
+                .isCloseTo(179, withinPercentage(5));
     }
 
     @Test
@@ -312,6 +410,27 @@ class TableExportTest extends CommandTest {
             assertThat(s3.file("tables/positions.parquet")).hasBinaryContent(expected);
             succeed("export", bucket + "/out", "--format", "mot", "--out", bucket + "/mot");
             assertThat(s3.file("mot/clip.txt")).isNotEmptyFile();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void tracksNameTheirRegionAndAScaleHoldsInTheDirectionThatItWasMeasuredIn() throws Exception {
+        Path video = TestVideo.mpeg4("mov", WIDTH, HEIGHT)
+                .pixelAspect(1.25)
+                .showing(t -> arena(20 + 4 * t))
+                .write(folder.resolve("clip.mov"), 36);
+        label(video, "--region", "0,0,200,30", "--region", "0,30,200,70", "--start", "0,04");
+
+        assertThat(export("--scale", "40cm/200")).as(err.toString()).isZero();
+
+        assertThat(column("positions", "region")).hasSize(35).containsOnly("2");
+        assertThat(column("tracks", "region")).containsExactly("2");
+        assertThat(numbers("tracks", "distance")).containsExactly(new double[] {27.2}, within(0.3));
+        assertThat(err.toString()).contains("1.250 times as wide as high, and --scale counts as measured across");
+        for (String scale : List.of("20cm/100:down", "0.2cm")) {
+            assertThat(export("--scale", scale)).isZero();
+            assertThat(numbers("tracks", "distance")).containsExactly(new double[] {34}, within(0.3));
         }
     }
 

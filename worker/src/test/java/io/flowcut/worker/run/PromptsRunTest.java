@@ -152,6 +152,10 @@ class PromptsRunTest {
                 .filteredOn(track -> track.path("checked").asBoolean())
                 .extracting(track -> track.get("track_id").asInt())
                 .containsExactly(9);
+        assertThat(output("annotations.json").findValue("mask_scores"))
+                .extracting(score -> score.asDouble() == 1)
+                .containsOnlyOnce(true)
+                .startsWith(false, false, true);
     }
 
     @Test

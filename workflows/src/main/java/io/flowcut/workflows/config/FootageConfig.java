@@ -77,8 +77,8 @@ public record FootageConfig(
     public static final FootageConfig DEFAULT = new FootageConfig("", "", 0, "", "", true, true, true, true, true);
 
     public FootageConfig {
-        checkTime("footage.start", start);
-        checkTime("footage.end", end);
+        start = time("footage.start", start);
+        end = time("footage.end", end);
         if (!end.isEmpty() && (value(end) == 0 || (isFrame(start) == isFrame(end) && value(end) <= value(start)))) {
             throw Settings.invalid("footage.end", end, "a time after the start");
         }
@@ -100,10 +100,14 @@ public record FootageConfig(
         this(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle, 0, 0);
     }
 
-    private static void checkTime(String key, String time) {
+    /** With a point for a decimal comma, which is how workers of every release understand it. */
+    private static String time(String key, String text) {
+        String unit = text.endsWith("s") ? "s" : "";
+        String time = Settings.withPoint(text.substring(0, text.length() - unit.length())) + unit;
         if (!TIME.matcher(time).matches()) {
-            throw Settings.invalid(key, time, "seconds (90), a time (1:30) or a frame number (2250f)");
+            throw Settings.invalid(key, text, "seconds (90), a time (1:30) or a frame number (2250f)");
         }
+        return time;
     }
 
     private static void checkShapes(String key, String shapes) {

@@ -159,9 +159,14 @@ public final class Settings {
     public static double decimal(String text) {
         String[] fraction = text.split("/", 2);
         if (fraction.length == 2) {
-            return Double.parseDouble(fraction[0]) / Integer.parseUnsignedInt(fraction[1].strip());
+            return Double.parseDouble(withPoint(fraction[0])) / Double.parseDouble(withPoint(fraction[1]));
         }
-        return Double.parseDouble(text.matches("[1-9],\\d{3}|\\d+,000") ? text : text.replace(',', '.'));
+        return Double.parseDouble(withPoint(text));
+    }
+
+    /** A number with a point for its decimal comma. A comma that may separate thousands stays. */
+    static String withPoint(String number) {
+        return number.matches("[1-9],\\d{3}|[1-9]\\d*,000") ? number : number.replace(',', '.');
     }
 
     /** The truth that a word stands for, if any. */

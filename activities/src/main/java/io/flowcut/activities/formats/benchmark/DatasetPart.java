@@ -8,6 +8,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.workflows.video.FrameRange;
@@ -31,6 +32,12 @@ public final class DatasetPart implements LabelledDataset {
 
     private boolean classes = true;
     private boolean onlyComplete;
+    private MaskScores earlierScores = (video, track) -> track.masks();
+
+    /** Gives the masks of a track their scores. */
+    public interface MaskScores {
+        List<TrackMask> of(String video, LabelledTrack track);
+    }
 
     /** @param sources what run.json says of the videos, by their names */
     public DatasetPart(LabelledDataset all, Map<String, SourceVideo> sources) {
@@ -56,6 +63,11 @@ public final class DatasetPart implements LabelledDataset {
     public void keepCompleteFrames() {
         onlyComplete = true;
         originals.removeIf(video -> complete(video).isEmpty());
+    }
+
+    /** Takes the scores of the masks from elsewhere, in tracks that are {@link #checkedAsWhole}. */
+    public void scoreEarlierMasks(MaskScores scores) {
+        earlierScores = scores;
     }
 
     private List<FrameRange> complete(LabelledVideo video) {
@@ -113,11 +125,18 @@ public final class DatasetPart implements LabelledDataset {
     @Override
     public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
         IntPredicate complete = frame -> FrameRanges.contain(complete(video), frame);
+        Set<Long> unscored = all.checkedAsWhole(originals.get(video.index()));
         return () -> Streams.stream(all.eachTrack(originals.get(video.index())))
+                .map(track -> unscored.contains(track.id()) ? withScores(video, track) : track)
                 .map(track -> classes ? track : withoutClass(track))
                 .map(track -> onlyComplete ? track.only(complete) : Optional.of(track))
                 .flatMap(Optional::stream)
                 .iterator();
+    }
+
+    private LabelledTrack withScores(LabelledVideo video, LabelledTrack track) {
+        List<TrackMask> masks = earlierScores.of(video.name(), track);
+        return new LabelledTrack(track.id(), track.category(), track.score(), track.crowd(), masks, track.parent());
     }
 
     private static LabelledTrack withoutClass(LabelledTrack track) {

@@ -86,8 +86,13 @@ public interface LabelledDataset {
         return Set.of();
     }
 
-    /** The ids of the tracks of a video that a person checked in FlowCut's labels. */
+    /** The ids of the tracks of a video that a person checked in FlowCut's labels. The masks that they gave or accepted have the score 1. */
     default Set<Long> checked(LabelledVideo video) {
+        return Set.of();
+    }
+
+    /** Those of them that an earlier release wrote, in which all masks have the score 1. */
+    default Set<Long> checkedAsWhole(LabelledVideo video) {
         return Set.of();
     }
 

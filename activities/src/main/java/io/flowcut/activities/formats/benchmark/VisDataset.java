@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -82,6 +83,11 @@ final class VisDataset implements LabelledDataset {
         return ids(video, file::isChecked);
     }
 
+    @Override
+    public Set<Long> checkedAsWhole(LabelledVideo video) {
+        return ids(video, file::isCheckedAsWhole);
+    }
+
     private Set<Long> ids(LabelledVideo video, Predicate<VisFile.Entry> wanted) {
         return entries.get(video.index()).stream()
                 .flatMap(part -> file.annotationsOf(part).stream())
@@ -134,9 +140,11 @@ final class VisDataset implements LabelledDataset {
         for (VisFile.Entry piece : pieces) {
             VisFile.Video part = Objects.requireNonNull(file.videos().get(piece.videoId()));
             List<Optional<Rle>> frames = file.unreadMasks(piece, part);
+            IntToDoubleFunction scores = file.maskScores(piece, part);
             for (int frame = 0; frame < frames.size(); frame++) {
                 int number = part.firstFrame() - start + frame;
-                frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, piece.score())));
+                double score = scores.applyAsDouble(frame);
+                frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, score)));
             }
         }
         VisFile.Entry first = pieces.get(0);

@@ -91,7 +91,7 @@ final class CocoExport {
                                 objects,
                                 track.category(),
                                 track.crowd() ? 1 : 0,
-                                track.score(),
+                                mask.score(),
                                 mask.mask().area(),
                                 mask.mask().boundingBox(),
                                 RunLengths.of(mask.mask()),

@@ -3,6 +3,7 @@ package io.flowcut.activities.formats.export;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.google.common.base.Suppliers;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
@@ -10,6 +11,7 @@ import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
@@ -17,9 +19,9 @@ import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.EarlierReading;
-import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.probe.Selection;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -60,6 +62,7 @@ public final class DatasetImages {
     private final Storage storage;
     private final Location folder;
     private final Map<String, SourceVideo> sources;
+    private final boolean severalRegions;
     private final Supplier<Map<String, VideoResult>> recorded = Suppliers.memoize(this::readResults)::get;
 
     /** @param folder where the dataset lies */
@@ -69,9 +72,12 @@ public final class DatasetImages {
         this.storage = storage;
         boolean ours = Stream.of(OutputNames.ANNOTATIONS, OutputNames.SUMMARY)
                 .allMatch(name -> storage.files().isFile(folder.resolve(name)));
-        sources = ours
-                ? LabelRun.read(new LabelFiles(storage.files()), folder.uri()).byId()
-                : Map.of();
+        Optional<LabelRun> run =
+                ours ? Optional.of(LabelRun.read(new LabelFiles(storage.files()), folder.uri())) : Optional.empty();
+        sources = run.map(LabelRun::byId).orElse(Map.of());
+        severalRegions = run.map(one -> one.config().footage())
+                .filter(footage -> areSeveral(footage.region()))
+                .isPresent();
     }
 
     /** What run.json says of a video. */
@@ -79,24 +85,32 @@ public final class DatasetImages {
         return Optional.ofNullable(sources.get(video.name())).filter(source -> source.frames() == video.frames());
     }
 
-    /**
-     * The times of a video's frames. They are in the artifacts of its labels, so the video is read only where those are gone.
-     *
-     * @param rate frames a second, where they are known otherwise; with it, neither is needed
-     */
-    FrameClock clock(LabelledVideo video, Optional<Double> rate) {
-        Optional<Double> ofStack = source(video)
-                .map(SourceVideo::footage)
-                .filter(footage -> footage.frameInterval() > 0)
-                .map(footage -> 1 / footage.frameInterval());
-        FrameClock clock = source(video)
-                .flatMap(source -> Optional.ofNullable(recorded.get().get(video.name()))
-                        .map(VideoResult::info)
-                        .filter(info -> info.digest().equals(source.digest()))
-                        .or(() -> rate.or(() -> ofStack).isPresent() ? Optional.empty() : Optional.of(timed(source))))
-                .map(info -> FrameClock.of(info, storage.artifacts()))
-                .orElseGet(() -> ofStack.map(FrameClock.USUAL::at).orElse(FrameClock.USUAL));
-        return rate.map(clock::at).orElse(clock);
+    /** What the probe found when a video was labelled; empty where the artifacts of its labels are gone. */
+    Optional<VideoInfo> recorded(SourceVideo source) {
+        return Optional.ofNullable(recorded.get().get(source.videoId()))
+                .map(VideoResult::info)
+                .filter(info -> info.digest().equals(source.digest()));
+    }
+
+    ArtifactStore artifacts() {
+        return storage.artifacts();
+    }
+
+    /** The regions of a video that was labelled in several; else none. Empty where the run had several, and the artifacts that tell are gone. */
+    Optional<List<Rle>> regions(LabelledVideo video) {
+        Optional<SourceVideo> source = source(video);
+        Optional<VideoInfo> info = source.flatMap(this::recorded);
+        if (info.isEmpty()) {
+            return source.isPresent() && severalRegions ? Optional.empty() : Optional.of(List.of());
+        }
+        return Optional.of(
+                areSeveral(info.get().source().settings().region())
+                        ? Selection.regionsOfWhole(info.get(), storage.artifacts())
+                        : List.of());
+    }
+
+    private static boolean areSeveral(String regions) {
+        return FootageConfig.shapes(regions).size() > 1;
     }
 
     private Map<String, VideoResult> readResults() {
@@ -109,16 +123,6 @@ public final class DatasetImages {
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             return Map.of();
-        }
-    }
-
-    private VideoInfo timed(SourceVideo source) {
-        try {
-            return labelled(source);
-        } catch (FlowCutException e) {
-            e.rethrowUnless(ErrorType.BAD_INPUT);
-            throw new FlowCutException(
-                    e.type(), e.getMessage() + "; its times need the video, the labels' artifacts or --frame-rate", e);
         }
     }
 
@@ -184,7 +188,7 @@ public final class DatasetImages {
     }
 
     /** The video as it was read when it was labelled. */
-    private VideoInfo labelled(SourceVideo source) {
+    VideoInfo labelled(SourceVideo source) {
         VideoProber prober = new VideoProber(storage);
         VideoInfo now = prober.probe(prober.asLabelled(
                 new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)),

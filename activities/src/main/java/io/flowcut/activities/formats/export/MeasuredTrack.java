@@ -18,6 +18,7 @@ final class MeasuredTrack {
     final LabelledTrack track;
     final List<ZoneVisits> visits;
     final List<LineCrossings> crossings;
+    final RegionVisits regions;
 
     /** Since the frame before; NaN after a gap, in which the object may have taken any way. */
     double speed = Double.NaN;
@@ -29,15 +30,17 @@ final class MeasuredTrack {
     String crossing;
 
     int frames;
+    int checkedFrames;
     int gaps;
     double duration;
-    double distance;
     double timeMoved;
     double maxSpeed = Double.NaN;
     double areas;
+    double scores;
 
     private @Nullable Position first;
     private @Nullable Position now;
+    private @Nullable Odometer odometer;
     private int next;
 
     /** The last frame that {@link #speed} holds for. */
@@ -47,7 +50,7 @@ final class MeasuredTrack {
      * @param order among the labelled frames
      * @param pixels the mask's ellipse in pixels, and {@code shape} the same in the video's unit
      */
-    record Position(int frame, int order, double time, Rle mask, Ellipse pixels, Ellipse shape) {
+    record Position(int frame, int order, double time, Rle mask, double score, Ellipse pixels, Ellipse shape) {
         /** Masks jitter by a share of their size, and small ones by some pixels. So this is half as wide and high as the box. */
         Rectangle2D core() {
             double width = Math.max(4, mask.box().width() / 2.0);
@@ -61,6 +64,7 @@ final class MeasuredTrack {
         this.track = track;
         visits = video.zones().stream().map(ZoneVisits::new).toList();
         crossings = video.lines().stream().map(LineCrossings::new).toList();
+        regions = new RegionVisits(video.regions());
     }
 
     Position first() {
@@ -73,6 +77,23 @@ final class MeasuredTrack {
 
     double area() {
         return now().mask().area() * video.across() * video.down();
+    }
+
+    double score() {
+        return now().score();
+    }
+
+    /** Whether a person gave or accepted the present mask. */
+    boolean isChecked() {
+        return score() == 1 && video.checked().contains(track.id());
+    }
+
+    private Odometer odometer() {
+        return Objects.requireNonNull(odometer);
+    }
+
+    double distance() {
+        return odometer().distance();
     }
 
     double displacement() {
@@ -90,10 +111,12 @@ final class MeasuredTrack {
         }
         if (now == null) {
             first = found;
+            odometer = new Odometer(found);
         } else if (follows(now, found)) {
             move(now, found);
         } else {
             gaps++;
+            odometer().jumpTo(found);
             speed = Double.NaN;
         }
         now = found;
@@ -110,7 +133,13 @@ final class MeasuredTrack {
         Ellipse pixels = Ellipse.of(mask.mask());
         double time = video.clock().seconds(mask.frame());
         return new Position(
-                mask.frame(), order, time, mask.mask(), pixels, pixels.scaled(video.across(), video.down()));
+                mask.frame(),
+                order,
+                time,
+                mask.mask(),
+                mask.score(),
+                pixels,
+                pixels.scaled(video.across(), video.down()));
     }
 
     private boolean follows(Position before, Position after) {
@@ -129,10 +158,10 @@ final class MeasuredTrack {
                 end = later;
             }
             stepEnd = end.frame();
+            odometer().moveTo(end);
             speed = end.shape().apart(from.shape()) / (end.time() - from.time());
             maxSpeed = maxSpeed > speed ? maxSpeed : speed;
         }
-        distance += speed * (to.time() - from.time());
         timeMoved += to.time() - from.time();
     }
 
@@ -141,6 +170,9 @@ final class MeasuredTrack {
         frames++;
         duration += lasts;
         areas += area();
+        scores += score();
+        checkedFrames += isChecked() ? 1 : 0;
+        regions.add(position.mask());
         zone = null;
         for (int i = 0; i < visits.size(); i++) {
             if (visits.get(i).add(position, lasts) && zone == null) {

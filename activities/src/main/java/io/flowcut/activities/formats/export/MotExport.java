@@ -200,7 +200,7 @@ final class MotExport {
         for (SeenObject object : objects) {
             LabelledTrack track = object.track();
             Box box = object.mask().box();
-            double given = truth ? 1 : Math.max(0.0001, track.score());
+            double given = truth ? 1 : Math.max(0.0001, object.score());
             double score = track.crowd() ? 0 : given;
             belowOne |= score > 0 && score < 1;
             lines.append(

@@ -44,7 +44,7 @@ final class RleExport {
                             track.id(),
                             track.category(),
                             classes.get(track.category()),
-                            track.score(),
+                            mask.score(),
                             lengths.size(),
                             lengths.counts()));
                 }

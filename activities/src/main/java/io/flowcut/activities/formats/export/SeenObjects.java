@@ -21,7 +21,7 @@ final class SeenObjects {
     private final MasksByFrame<LabelledTrack> masks;
     private final Coverage coverage;
 
-    record SeenObject(LabelledTrack track, Rle mask) {}
+    record SeenObject(LabelledTrack track, Rle mask, double score) {}
 
     SeenObjects(LabelledDataset dataset, LabelledVideo video) {
         tracks = dataset.tracks(video);
@@ -32,7 +32,8 @@ final class SeenObjects {
     /** Large ones are first, so that they hide no others. */
     List<SeenObject> in(int frame) {
         return masks.at(frame).stream()
-                .map(seen -> new SeenObject(seen.track(), seen.pixels()))
+                .map(seen ->
+                        new SeenObject(seen.track(), seen.pixels(), seen.mask().score()))
                 .filter(object -> object.mask.area() > 0)
                 .sorted(Comparator.comparingLong(object -> -object.mask.area()))
                 .toList();

@@ -1,20 +1,22 @@
 package io.flowcut.activities.formats.export;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.io.Closer;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.export.Calibrator.Calibration;
 import io.flowcut.activities.formats.export.LineCrossings.Line;
-import io.flowcut.activities.formats.export.TableOptions.Scale;
 import io.flowcut.activities.formats.export.ZoneVisits.Zone;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,6 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /** Two tables of measurements: one with a row for each track and labelled frame, track by track, and one that sums up each track. */
 final class TableExport {
@@ -33,27 +38,44 @@ final class TableExport {
     private final LabelledDataset dataset;
     private final TableOptions options;
     private final Map<Integer, String> classes;
-    private final List<String> untimed = new ArrayList<>();
+
+    /** The videos that each warning is about. */
+    private final ListMultimap<String, String> warned = LinkedListMultimap.create();
+
     private final List<FileSystem.Draft> drafts = new ArrayList<>();
 
     /**
      * What the tracks of a video are measured by.
      *
-     * @param across the width of a pixel in the unit, and {@code down} its height
      * @param cuts the frames that begin a shot
-     * @param checked the ids of the tracks that a person checked
+     * @param checked the ids of the tracks in which the masks with the score 1 are a person's
+     * @param regions none unless several were labelled
      */
     record MeasuredVideo(
             String name,
             LabelledFrames labelled,
-            FrameClock clock,
-            double across,
-            double down,
-            String unit,
+            Calibration calibration,
             Set<Integer> cuts,
             Set<Long> checked,
             List<Zone> zones,
-            List<Line> lines) {}
+            List<Line> lines,
+            List<Rle> regions) {
+        FrameClock clock() {
+            return calibration.clock();
+        }
+
+        double across() {
+            return calibration.across();
+        }
+
+        double down() {
+            return calibration.down();
+        }
+
+        String unit() {
+            return calibration.unit();
+        }
+    }
 
     private TableExport(Export export) {
         this.export = export;
@@ -73,10 +95,17 @@ final class TableExport {
             lines(video);
         }
         boolean ascii = isAscii();
+        boolean regions = dataset.videos().stream()
+                .anyMatch(video -> !images.regions(video).orElse(List.of()).isEmpty());
         long objects = 0;
         try (Closer files = Closer.create()) {
-            try (Table<MeasuredTrack> positions = positions();
-                    Table<MeasuredTrack> tracks = tracks()) {
+            try (Table<MeasuredTrack> positions = withSources(positions());
+                    Table<MeasuredTrack> tracks =
+                            withSources(tracks()).whole("checked_frames", row -> row.checkedFrames)) {
+                if (regions) {
+                    positions.whole("region", row -> row.regions.now());
+                    tracks.whole("region", row -> row.regions.usual());
+                }
                 open(positions, "positions", "", ascii, files);
                 open(tracks, "tracks", "-tracks", ascii, files);
                 for (LabelledVideo video : dataset.videos()) {
@@ -97,9 +126,10 @@ final class TableExport {
         } catch (IOException e) {
             throw FlowCutException.storage(export.target(), "cannot be written: " + e.getMessage(), e);
         }
-        if (!untimed.isEmpty()) {
-            export.note(untimed.get(0) + (untimed.size() > 1 ? " and " + (untimed.size() - 1) + " more" : "")
-                    + ": the frames have no times, and count as 25 a second; --frame-rate gives the true rate");
+        for (String warning : warned.keySet()) {
+            List<String> videos = warned.get(warning);
+            export.note(videos.get(0) + (videos.size() > 1 ? " and " + (videos.size() - 1) + " more" : "") + ": "
+                    + warning);
         }
         return objects;
     }
@@ -142,32 +172,36 @@ final class TableExport {
     }
 
     private MeasuredVideo measured(LabelledVideo video, DatasetImages images) {
-        Optional<Footage> footage = images.source(video).map(SourceVideo::footage);
-        Optional<Scale> own =
-                footage.map(Footage::pixelSize).filter(size -> size > 0).map(size -> new Scale(size, "um"));
-        FrameClock clock = images.clock(video, options.frameRate());
-        if (!clock.isKnown()) {
-            untimed.add(video.name());
+        Consumer<String> warn = warning -> warned.put(warning, video.name());
+        Optional<List<Rle>> regions = images.regions(video);
+        if (regions.isEmpty()) {
+            warn.accept("the column region needs the labels' artifacts, which are gone; --zone names places too");
         }
-        Scale scale = options.scale().or(() -> own).orElse(Scale.PIXELS);
         return new MeasuredVideo(
                 video.name(),
                 dataset.coverage(video).frames(),
-                clock,
-                scale.length() * (scale.equals(Scale.PIXELS) ? 1 : clock.pixelAspect()),
-                scale.length(),
-                scale.unit(),
+                new Calibrator(images, options, warn).of(video),
                 Set.copyOf(images.source(video).map(SourceVideo::shots).orElse(List.of())),
                 dataset.checked(video),
                 zones(video),
-                lines(video));
+                lines(video),
+                regions.orElse(List.of()));
     }
 
-    private Table<MeasuredTrack> described(Table<MeasuredTrack> table) {
+    private Table<MeasuredTrack> described(
+            Table<MeasuredTrack> table,
+            ToDoubleFunction<MeasuredTrack> score,
+            Function<MeasuredTrack, Boolean> checked) {
         return table.whole("track", row -> row.track.id())
                 .text("class", row -> classes.get(row.track.category()))
-                .number("score", row -> row.track.score())
-                .flag("checked", row -> row.video.checked().contains(row.track.id()));
+                .number("score", score)
+                .flag("checked", checked);
+    }
+
+    /** Columns that a release adds come after all of the earlier ones, since programs count them. */
+    private static Table<MeasuredTrack> withSources(Table<MeasuredTrack> table) {
+        return table.text("time_source", row -> row.video.calibration().timeSource())
+                .text("scale_source", row -> row.video.calibration().scaleSource());
     }
 
     private Table<MeasuredTrack> positions() {
@@ -175,7 +209,7 @@ final class TableExport {
                 .text("video", row -> row.video.name())
                 .whole("frame", row -> row.now().frame())
                 .number("time", row -> row.now().time());
-        described(table)
+        described(table, MeasuredTrack::score, MeasuredTrack::isChecked)
                 .number("x", row -> row.now().shape().x())
                 .number("y", row -> row.now().shape().y())
                 .number("left", row -> row.now().mask().box().left() * row.video.across())
@@ -195,7 +229,10 @@ final class TableExport {
     }
 
     private Table<MeasuredTrack> tracks() {
-        Table<MeasuredTrack> table = described(new Table<MeasuredTrack>().text("video", row -> row.video.name()))
+        Table<MeasuredTrack> table = described(
+                        new Table<MeasuredTrack>().text("video", row -> row.video.name()),
+                        row -> row.scores / row.frames,
+                        row -> row.checkedFrames == row.frames)
                 .whole("parent", row -> row.track.parent() == 0 ? null : row.track.parent())
                 .whole("first_frame", row -> row.first().frame())
                 .whole("last_frame", row -> row.now().frame())
@@ -204,9 +241,9 @@ final class TableExport {
                 .whole("frames", row -> row.frames)
                 .whole("gaps", row -> row.gaps)
                 .number("duration", row -> row.duration)
-                .number("distance", row -> row.distance)
+                .number("distance", MeasuredTrack::distance)
                 .number("displacement", MeasuredTrack::displacement)
-                .number("mean_speed", row -> row.distance / row.timeMoved)
+                .number("mean_speed", row -> row.distance() / row.timeMoved)
                 .number("max_speed", row -> row.maxSpeed)
                 .number("mean_area", row -> row.areas / row.frames)
                 .text("unit", row -> row.video.unit());

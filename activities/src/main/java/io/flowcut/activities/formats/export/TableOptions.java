@@ -23,8 +23,12 @@ public record TableOptions(Optional<Scale> scale, Optional<Double> frameRate, Li
     public static final TableOptions NONE = new TableOptions(Optional.empty(), Optional.empty(), List.of(), List.of());
 
     private static final String NUMBER = "\\d{0,9}\\.?\\d{1,12}";
-    private static final Pattern SCALE =
-            Pattern.compile("(" + NUMBER + "(?:e-\\d)?) ?(\\p{L}+)(?:/(" + NUMBER + ")?(?:px)?)?");
+
+    /** A number that stands alone, and so may have a decimal comma. */
+    private static final String DECIMAL = "\\d{0,9}[.,]?\\d{1,12}";
+
+    private static final Pattern SCALE = Pattern.compile("(?<length>" + DECIMAL
+            + "(?:e-\\d)?) ?(?<unit>\\p{L}+)(?:/(?<pixels>" + DECIMAL + ")? ?(?:px)?)?(?::(?<direction>across|down))?");
     private static final Pattern FIGURE = Pattern.compile("(\\p{L}[\\p{L}\\p{N}_-]*)=(.*)");
     private static final Pattern COORDINATE = Pattern.compile(" *-?" + NUMBER + "%? *");
 
@@ -39,9 +43,13 @@ public record TableOptions(Optional<Scale> scale, Optional<Double> frameRate, Li
                 figures("--line", lines, n -> n == 4, "NAME=X1,Y1,X2,Y2"));
     }
 
-    /** The length of a pixel. */
-    record Scale(double length, String unit) {
-        static final Scale PIXELS = new Scale(1, "px");
+    /**
+     * The length of a pixel.
+     *
+     * @param across whether that is its width, and not its height
+     */
+    record Scale(double length, String unit, boolean across, boolean saysDirection) {
+        static final Scale PIXELS = new Scale(1, "px", false, false);
     }
 
     /** A zone or a line, by numbers that go across and down in turn. They are pixels, percent or fractions, as those of a region. */
@@ -67,21 +75,35 @@ public record TableOptions(Optional<Scale> scale, Optional<Double> frameRate, Li
 
     private static Scale scale(String text) {
         Matcher parts = SCALE.matcher(text);
-        double length = parts.matches()
-                ? Double.parseDouble(parts.group(1)) / (parts.group(3) == null ? 1 : Double.parseDouble(parts.group(3)))
-                : 0;
-        if (length > 0 && Double.isFinite(length)) {
-            return new Scale(length, parts.group(2));
+        if (parts.matches()) {
+            String pixels = parts.group("pixels");
+            String direction = parts.group("direction");
+            double length = decimal(parts.group("length")) / (pixels == null ? 1 : decimal(pixels));
+            // People measure the width of an arena. A length without a number of pixels has always been a pixel's
+            // height.
+            boolean across = direction == null ? pixels != null : direction.equals("across");
+            if (length > 0 && Double.isFinite(length)) {
+                return new Scale(length, parts.group("unit"), across, direction != null);
+            }
         }
         throw invalid("--scale", text, "the length of a pixel with its unit, such as 0.65um or 40cm/512");
     }
 
     private static double rate(String text) {
-        double rate = text.matches(NUMBER + "(,\\d{1,2}|/\\d{1,9})?") ? Settings.decimal(text) : 0;
+        double rate = text.matches(DECIMAL + "(/" + DECIMAL + ")?") ? decimal(text) : 0;
         if (rate > 0 && Double.isFinite(rate)) {
             return rate;
         }
         throw invalid("--frame-rate", text, "frames a second, such as 500, 29.97 or 1/60");
+    }
+
+    /** NaN where a comma may separate thousands; the caller says what its option takes. */
+    private static double decimal(String text) {
+        try {
+            return Settings.decimal(text);
+        } catch (NumberFormatException e) {
+            return Double.NaN;
+        }
     }
 
     private static List<Figure> figures(String option, List<String> texts, IntPredicate counts, String allowed) {

@@ -84,6 +84,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
      *
      * @param continued whether the track has an annotation in an earlier part of its video
      * @param continues whether it has one in a later part
+     * @param maskScores only of a checked track, in which the masks that a person gave or accepted have the score 1
      */
     private record Annotation(
             long id,
@@ -102,7 +103,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
             int length,
             Iterable<@Nullable RunLengths> segmentations,
             Iterable<@Nullable Long> areas,
-            Iterable<int @Nullable []> bboxes) {}
+            Iterable<int @Nullable []> bboxes,
+            @Nullable Iterable<@Nullable Double> maskScores) {}
 
     /** A mask as COCO and YouTube-VIS write it: [height, width] and compressed counts. */
     public record RunLengths(int[] size, String counts) {
@@ -254,19 +256,21 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 size.width(),
                 size.height(),
                 part.size(),
-                byFrame(masks, part, RunLengths::of),
-                byFrame(masks, part, Rle::area),
-                byFrame(masks, part, Rle::boundingBox)));
+                byFrame(masks, part, mask -> RunLengths.of(mask.mask())),
+                byFrame(masks, part, mask -> mask.mask().area()),
+                byFrame(masks, part, mask -> mask.mask().boundingBox()),
+                checked == null ? null : byFrame(masks, part, TrackMask::score)));
     }
 
     /** A value for each frame, made when it is written. */
-    private static <T> Iterable<@Nullable T> byFrame(List<TrackMask> masks, FrameRange part, Function<Rle, T> value) {
+    private static <T> Iterable<@Nullable T> byFrame(
+            List<TrackMask> masks, FrameRange part, Function<TrackMask, T> value) {
         return () -> {
             ListIterator<TrackMask> rest = masks.listIterator(TrackMask.before(masks, part.first()));
             IntFunction<@Nullable T> inFrame = frame -> {
                 boolean seen = rest.hasNext() && masks.get(rest.nextIndex()).frame() <= frame;
-                Rle mask = seen ? rest.next().mask() : null;
-                return mask != null && mask.area() > 0 ? value.apply(mask) : null;
+                TrackMask mask = seen ? rest.next() : null;
+                return mask != null && mask.mask().area() > 0 ? value.apply(mask) : null;
             };
             return IntStream.range(part.first(), part.end())
                     .<@Nullable T>mapToObj(inFrame)

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -38,6 +39,7 @@ public final class VisFile {
 
     private static final String VIDEOS = "videos";
     private static final String ANNOTATIONS = "annotations";
+    private static final String MASK_SCORES = "mask_scores";
     private static final int MAX_SIDE = 1 << 20;
     private static final int MAX_FRAMES = 1 << 24;
 
@@ -102,6 +104,9 @@ public final class VisFile {
     private final BitSet checked = new BitSet();
 
     private final BitSet scored = new BitSet();
+
+    /** Indices of the annotations that have a score for each mask. */
+    private final BitSet masksScored = new BitSet();
 
     private Optional<String> namedBy = Optional.empty();
 
@@ -223,6 +228,7 @@ public final class VisFile {
                     }
                     checked.set(index, element.value().path("checked").asBoolean());
                     scored.set(index, !element.get("class_score").isMissing());
+                    masksScored.set(index, !element.get(MASK_SCORES).isMissing());
                     annotations.add(entry);
                 }
                 case JsonFile.INFO ->
@@ -329,6 +335,34 @@ public final class VisFile {
         return checked.get(entry.index());
     }
 
+    /** Whether an annotation is checked and does not say which of its masks are, as in the files of earlier releases. */
+    public boolean isCheckedAsWhole(Entry entry) {
+        return isChecked(entry) && !masksScored.get(entry.index());
+    }
+
+    /**
+     * Reads the score of an annotation's mask in each frame, which is its own score unless it lists others.
+     *
+     * @throws FlowCutException of type BadInput with the JSON path when there are not as many as frames
+     */
+    public IntToDoubleFunction maskScores(Entry entry, Video video) {
+        if (!masksScored.get(entry.index())) {
+            return frame -> entry.score();
+        }
+        JsonPlace scores = read(entry).get(MASK_SCORES);
+        List<JsonPlace> frames = scores.elements();
+        if (frames.size() != video.length()) {
+            throw scores.problem(frames.size() + " scores, but the video has " + video.length() + " frames");
+        }
+        return frame ->
+                frames.get(frame).isNull() ? entry.score() : frames.get(frame).finite();
+    }
+
+    private JsonPlace read(Entry entry) {
+        String path = (results && videos.isEmpty() ? "" : ANNOTATIONS) + "[" + entry.index() + "]";
+        return file.read(path, entry.offset());
+    }
+
     /** Whether a person gave an annotation of FlowCut's its class. */
     public boolean isNamedByPerson(Entry entry) {
         return isChecked(entry)
@@ -362,8 +396,7 @@ public final class VisFile {
 
     /** The same, where each mask is read when it is asked for, best in order. */
     public List<Optional<Rle>> unreadMasks(Entry entry, Video video) {
-        String path = (results && videos.isEmpty() ? "" : ANNOTATIONS) + "[" + entry.index() + "]";
-        JsonPlace masks = file.read(path, entry.offset()).get("segmentations");
+        JsonPlace masks = read(entry).get("segmentations");
         List<JsonPlace> frames = masks.elements();
         if (frames.size() != video.length()) {
             throw masks.problem(frames.size() + " masks, but the video has " + video.length() + " frames");

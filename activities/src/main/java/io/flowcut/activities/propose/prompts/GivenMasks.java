@@ -22,6 +22,9 @@ import java.util.Set;
  * hidden by others, or replaced by those of a frame that looks the same. A track with such a mask has the score 1, like one that a person checked.
  */
 final class GivenMasks {
+    /** A mask that was carried from a given one to another frame is not a person's, and has at most this score. */
+    private static final double BEST_SCORE = 0.99;
+
     private final VideoPrompts prompts;
     private final Optional<Rle> leftOut;
     private final Set<Integer> checked = new HashSet<>();
@@ -42,7 +45,7 @@ final class GivenMasks {
             progress.finished(0);
         });
         return sheet.tracks().stream()
-                .map(track -> track.scored(checked.contains(track.id()) ? 1 : Math.min(track.score(), 0.99)))
+                .map(track -> track.scored(checked.contains(track.id()) ? 1 : Math.min(track.score(), BEST_SCORE)))
                 .map(track -> track.childOf(prompts.parent(track.id())))
                 .toList();
     }
@@ -70,7 +73,7 @@ final class GivenMasks {
 
         for (MasksByFrame.Seen<Track> seen : others) {
             Rle rest = seen.pixels().without(exact);
-            TrackMask mask = new TrackMask(frame, rest, seen.mask().score());
+            TrackMask mask = new TrackMask(frame, rest, Math.min(seen.mask().score(), BEST_SCORE));
             TrackClass named = seen.track().named();
             // The class of a prompt is no guess of a model, so it has no score.
             sheet.add(seen.track().id(), named == null ? null : new TrackClass(named.name(), null), mask);

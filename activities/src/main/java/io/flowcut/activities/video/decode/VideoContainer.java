@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.bytedeco.ffmpeg.avcodec.AVCodec;
 import org.bytedeco.ffmpeg.avcodec.AVCodecParameters;
 import org.bytedeco.ffmpeg.avcodec.AVPacket;
@@ -140,7 +141,7 @@ public final class VideoContainer implements AutoCloseable {
         return false;
     }
 
-    /** Goes to a key frame at or before a time stamp, in units of {@link #timeBase()}; false when that fails. */
+    /** Goes to a key frame at or before a time stamp, as {@link #read} gives them; false when that fails. */
     boolean seek(long timestamp) {
         if (!raw) {
             return avformat.av_seek_frame(container, stream, timestamp, avformat.AVSEEK_FLAG_BACKWARD) >= 0;
@@ -165,11 +166,43 @@ public final class VideoContainer implements AutoCloseable {
     /** Numerator and denominator of the unit of time stamps in seconds. */
     public int[] timeBase() {
         AVStream video = container.streams(stream);
-        if (raw) {
-            AVRational rate = video.avg_frame_rate().num() > 0 ? video.avg_frame_rate() : video.r_frame_rate();
-            return rate.num() > 0 && rate.den() > 0 ? new int[] {rate.den(), rate.num()} : new int[] {1, 25};
-        }
         return new int[] {video.time_base().num(), video.time_base().den()};
+    }
+
+    /** Whether the file says nothing of time, so that FFmpeg makes up 25 frames a second. */
+    public boolean lacksRate() {
+        return raw
+                ? parameters().framerate().num() <= 0
+                : container.iformat().name().getString().equals("ser");
+    }
+
+    /**
+     * Reads a raw stream that has a rate to its end, and returns when each packet begins, in units of {@link #timeBase()}. A packet may be a field,
+     * and the rate may change on the way.
+     */
+    public long[] packetTimes(Runnable alive) {
+        AVStream video = container.streams(stream);
+        // What MPEG-4 gives as its rate is often the resolution of its clock.
+        boolean mpeg4 = parameters().codec_id() == avcodec.AV_CODEC_ID_MPEG4;
+        AVRational rate = mpeg4 ? video.r_frame_rate() : parameters().framerate();
+        double usual = 1 / (avutil.av_q2d(rate) * avutil.av_q2d(video.time_base()));
+        LongStream.Builder times = LongStream.builder();
+        double time = 0;
+        AVPacket packet = avcodec.av_packet_alloc();
+        try {
+            while (read(packet)) {
+                double duration = mpeg4 || packet.duration() <= 0 ? usual : packet.duration();
+                // The first packet may be given its duration before the rate is known, so it takes that of the second.
+                time += packets == 2 ? duration : 0;
+                times.add(Math.round(time));
+                time += packets == 1 ? 0 : duration;
+                avcodec.av_packet_unref(packet);
+                alive.run();
+            }
+        } finally {
+            avcodec.av_packet_free(packet);
+        }
+        return times.build().toArray();
     }
 
     /** Number of frames that the file says it shows; 0 when it does not say. */

@@ -59,7 +59,7 @@ final class Choices {
         merged.put("channel", ofRun.channel()).put("slice", ofRun.slice());
         for (Map.Entry<String, JsonNode> member : own.properties()) {
             JsonNode usualValue = merged.path(member.getKey());
-            JsonNode value = typed(member.getKey(), member.getValue(), usualValue);
+            JsonNode value = typed(member.getValue(), usualValue);
             if (usualValue.isMissingNode()) {
                 String name = TextNode.valueOf(member.getKey()).toString();
                 String known = String.join(", ", (Iterable<String>) merged::fieldNames);
@@ -88,7 +88,7 @@ final class Choices {
     }
 
     /** What text stands for, which is all that a table has. Text that stands for nothing stays. */
-    private static JsonNode typed(String setting, JsonNode value, JsonNode usual) {
+    private static JsonNode typed(JsonNode value, JsonNode usual) {
         if (!value.isTextual()) {
             return value;
         }
@@ -99,10 +99,6 @@ final class Choices {
         try {
             if (usual.isNumber()) {
                 return DoubleNode.valueOf(Settings.decimal(text));
-            }
-            if ((setting.equals("start") || setting.equals("end")) && text.matches("[\\d:]+,\\d+")) {
-                return TextNode.valueOf(
-                        text.contains(":") ? text.replace(',', '.') : Double.toString(Settings.decimal(text)));
             }
         } catch (NumberFormatException e) {
             // The caller says what the setting takes.

@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -94,6 +95,7 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
                     ? decode(decoder, survey)
                     : list(path, decoder.timestamp()).orElseGet(() -> decode(decoder, survey));
             int[] timeBase = decoder.container().timeBase();
+            long[] times = times(path, decoder.container(), frames);
             Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
                     entry.size(),
                     entry.modified().toEpochMilli(),
@@ -104,7 +106,8 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
                     frames.rise(),
                     mirrored,
                     hdr.isPresent() && settings.toneMap(),
-                    aspect == 1 ? 0 : aspect);
+                    aspect == 1 ? 0 : aspect,
+                    times);
             // The same for a wrong range, before the file is read once more.
             selection.frames(index.apply(null));
             String content = effort == Effort.COUNT ? "" : digest(path);
@@ -160,10 +163,8 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
         LongStream.Builder shown = LongStream.builder();
         Set<Long> keys = new HashSet<>();
         StepProgress listed = progress.tally("frames listed");
-        Codecs codecs = new Codecs(storage.extraCodecs());
         AVPacket packet = avcodec.av_packet_alloc();
-        try (VideoContainer container =
-                new VideoContainer(path, entry.location().toString(), codecs)) {
+        try (VideoContainer container = container(path)) {
             while (container.read(packet)) {
                 long timestamp = packet.pts();
                 int flags = packet.flags();
@@ -184,6 +185,30 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
         IntStream keyFrames = IntStream.range(0, sorted.length).filter(i -> keys.contains(sorted[i]));
         return Optional.of(new Frames(sorted, keyFrames.toArray(), List.of()))
                 .filter(frames -> sorted.length > 0 && sorted[0] == first && frames.rise());
+    }
+
+    /** The times of the frames where their stamps are none, as {@link VideoIndex.File} has them. */
+    private long @Nullable [] times(Path path, VideoContainer decoded, Frames frames) {
+        if (decoded.lacksRate()) {
+            return new long[0];
+        }
+        if (!decoded.isRaw()) {
+            return null;
+        }
+        StepProgress listed = progress.tally("frames listed");
+        try (VideoContainer container = container(path)) {
+            long[] packets = container.packetTimes(() -> listed.finished(0));
+            // Frames are stored in another order than they are shown, but the nth that is shown has the time of the nth
+            // that is stored.
+            return Arrays.stream(frames.timestamps())
+                    .sorted()
+                    .map(number -> number >= 0 && number < packets.length ? packets[(int) number] : Long.MIN_VALUE)
+                    .toArray();
+        }
+    }
+
+    private VideoContainer container(Path path) {
+        return new VideoContainer(path, entry.location().toString(), new Codecs(storage.extraCodecs()));
     }
 
     private String digest(Path path) {

@@ -92,16 +92,28 @@ public record Selection(VideoSource source, ArtifactStore store) {
         Selection selection = new Selection(view.source(), store);
         View place = View.ofView(view, store);
         List<Rle> regions = new ArrayList<>();
-        for (String shape : FootageConfig.shapes(view.source().settings().region())) {
-            BinaryMask mask = BinaryMask.empty(
-                    place.frameSize().width(), place.frameSize().height());
-            selection.paint(shape, mask, 1);
-            Rle own = place.inView(Rle.encode(mask)).without(regions);
+        for (Rle region : selection.regions(place.frameSize())) {
+            Rle own = place.inView(region).without(regions);
             if (own.area() > 0) {
                 regions.add(own);
             }
         }
         return regions.isEmpty() ? List.of(Rle.full(view.width(), view.height())) : regions;
+    }
+
+    /** The regions that the user gave, in their order, as masks of the whole video. They may overlap. */
+    public static List<Rle> regionsOfWhole(VideoInfo video, ArtifactStore store) {
+        return new Selection(video.source(), store).regions(new FrameSize(video.width(), video.height()));
+    }
+
+    private List<Rle> regions(FrameSize size) {
+        List<Rle> regions = new ArrayList<>();
+        for (String shape : FootageConfig.shapes(source.settings().region())) {
+            BinaryMask mask = BinaryMask.empty(size.width(), size.height());
+            paint(shape, mask, 1);
+            regions.add(Rle.encode(mask));
+        }
+        return regions;
     }
 
     private BinaryMask pixels(FrameSize size) {
