@@ -41,9 +41,10 @@ class ReplayTest {
         "label-videos, labels",
         "self-train, loop"
     })
-    void recordedHistoriesReplayAndSoDoThoseOfTheLastRelease(String name, String workflowId) throws IOException {
+    void recordedHistoriesReplayAndSoDoThoseOfTheLastReleases(String name, String workflowId) throws IOException {
         assertReplays(name, workflowId);
         assertReplays("31aa8f7f/" + name, workflowId);
+        assertReplays("efefd03e/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -53,7 +54,11 @@ class ReplayTest {
         "a956d5a/video-cancelled-with-attributes, video",
         "a956d5a/video-predicted-preempted, video",
         "a956d5a/video-preempted, video",
-        "a956d5a/video-sam, video"
+        "a956d5a/video-sam, video",
+        "efefd03e/video-beside-newer-workers, video",
+        "efefd03e/video-fixed, video",
+        "efefd03e/video-sam-with-repeats, video",
+        "efefd03e/video-taken-over, video"
     })
     void historiesOfEarlierReleasesReplay(String name, String workflowId) throws IOException {
         assertReplays(name, workflowId);
@@ -67,7 +72,7 @@ class ReplayTest {
     /** An earlier program left out what the probe of a newer worker said of repeats. */
     @Test
     void aVideoThatWasBegunWithItsRepeatsGoesOnWithThem() throws IOException {
-        String begun = read("video-motion");
+        String begun = read("efefd03e/video-motion");
         Matcher probe = Pattern.compile("\"(eyJzb3VyY2Ui[\\w+/]*)[^\"]*\"").matcher(begun);
         assertThat(probe.find()).isTrue();
         String info = new String(Base64.getDecoder().decode(probe.group(1)), StandardCharsets.UTF_8);
