@@ -32,7 +32,7 @@ def generate(labels: list[Path], clips: int, work: Path) -> None:
 
 
 def find_cues(work: Path) -> None:
-    subprocess.run(["java", "-XX:+UseParallelGC", "-cp", os.pathsep.join(map(str, CLASSES)), "io.flowcut.activities.propose.motion.foreground.CuesWriter",
+    subprocess.run(["java", "-XX:+UseParallelGC", "-cp", os.pathsep.join(map(str, CLASSES)), "io.flowcut.activities.propose.foreground.CuesWriter",
                     work / "clips", work / "cues.part"], check=True)
     (work / "cues.part").rename(work / "cues")
 

@@ -16,8 +16,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -28,9 +30,15 @@ import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.base.step.FrameMethod;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.propose.Proposers;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.prompts.PromptReader;
+import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.upgrade.PlanVersion;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -195,15 +203,56 @@ class ArchitectureTest {
             .beFreeOfCycles()
             .ignoreDependency(belongToAnyOf(WorkflowIds.class, GpuUse.class), alwaysTrue());
 
-    /** A proposer is one folder and one line: labelling runs what it declares. */
+    /**
+     * A proposer is one folder and one line in the registry. Only the settings know of it besides, and commands read a user's labels before a job
+     * begins, as they read settings.
+     */
     @ArchTest
-    static final ArchRule labellingKnowsNoProposer = noClasses()
-            .that()
-            .resideInAnyPackage("io.flowcut.activities.label..", "io.flowcut.activities.propose.api..")
-            .should()
-            .dependOnClassesThat(resideInAPackage("io.flowcut.activities.propose.*..")
-                    .and(not(resideInAPackage("io.flowcut.activities.propose.api")))
-                    .or(equivalentTo(Plan.Proposer.class)));
+    static void noClassOutsideItsFolderNamesAProposer(JavaClasses classes) {
+        List<String> folders = classes.get(Proposer.class).getAllSubclasses().stream()
+                .map(proposer -> proposer.getPackageName() + "..")
+                .distinct()
+                .toList();
+        assertThat(folders).hasSizeGreaterThanOrEqualTo(7);
+        DescribedPredicate<JavaClass> others =
+                not(resideInAPackage("io.flowcut.*.config").or(belongToAnyOf(Proposers.class)));
+        for (String folder : folders) {
+            noClasses()
+                    .that(others.and(not(resideInAPackage(folder))))
+                    .should()
+                    .dependOnClassesThat(
+                            resideInAPackage(folder).and(not(belongToAnyOf(PromptReader.class, PromptSheet.class))))
+                    .check(classes);
+        }
+        noClasses()
+                .that(others.and(not(resideInAnyPackage(folders.toArray(String[]::new)))))
+                // It tells what earlier releases made of the settings.
+                .and(not(simpleName("ReleasedRun")))
+                .should()
+                .dependOnClassesThat(equivalentTo(Plan.Proposer.class))
+                .check(classes);
+    }
+
+    /** Older workers would otherwise take steps of a video that they compute differently. */
+    @ArchTest
+    static void thePlanVersionRisesWithTheVersionOfEveryStep(JavaClasses classes) throws IllegalAccessException {
+        // Raise this for any other change, and by the version of a step that is removed: the sum must never fall.
+        int sum = 0;
+        String steps =
+                "io.flowcut.activities.[video|flow|shots|track|segment|classes|propose|label|models.flownet|models.tokens]..";
+        for (JavaClass type : classes.that(resideInAPackage(steps))) {
+            for (JavaField field : type.getFields()) {
+                if (field.getName().endsWith("VERSION")) {
+                    Field constant = field.reflect();
+                    constant.setAccessible(true);
+                    sum += Integer.parseInt(constant.get(null).toString().replaceAll("\\D", ""));
+                }
+            }
+        }
+        assertThat(PlanVersion.CURRENT)
+                .as("PlanVersion.CURRENT is to be raised to %d", sum)
+                .isEqualTo(sum);
+    }
 
     /** In the order of the pipeline: a package uses none that comes after it. */
     @ArchTest

@@ -87,16 +87,16 @@ public abstract class StagedWorkflow {
     }
 
     /** Goes on with the clock of an earlier run of the same workflow. */
-    protected void resumeClock(long started) {
+    public void resumeClock(long started) {
         startedMillis = started;
     }
 
     /** Workflow time of the start, moved on by the length of every pause, in milliseconds since 1970. */
-    protected long startedMillis() {
+    public long startedMillis() {
         return startedMillis;
     }
 
-    protected void stage(String name) {
+    public void stage(String name) {
         stage = name;
         upsert(STAGE.valueSet(name));
         show();

@@ -1,6 +1,5 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
@@ -30,7 +29,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
 
     @Override
     public FlowDone estimateFlow(ChunkRequest chunk) {
-        return ActivityBoundary.call(progress -> estimateFlow(chunk, progress));
+        return VideoSteps.call(chunk.video(), progress -> estimateFlow(chunk, progress));
     }
 
     FlowDone estimateFlow(ChunkRequest chunk, StepProgress progress) {
@@ -40,9 +39,6 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
         VideoWork work = VideoWork.of(video, chunk.config(), networks);
         VideoKeys keys = work.keys();
         String queue = TaskQueues.scratch(host.scratch().id());
-        if (!keys.hasFlow()) {
-            return new FlowDone(StepStats.timed(Step.FLOW.label(), 0), queue, Optional.empty());
-        }
         StepKey flow = keys.flow(frames);
         FramePairing pairing = FramePairing.of(video, chunk.config());
         Supplier<FlowStep> estimating = () -> new FlowStep(
@@ -50,7 +46,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
                 frames,
                 pairing,
                 host.videos().apply(video),
-                () -> networks.flow(work.plan().flow()));
+                () -> networks.flow(work.planner().flow()));
         Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
         Optional<ObjectnessNetwork> objectness =
                 plan.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
@@ -92,11 +88,11 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
 
     @Override
     public StepStats runStage(DeclaredStage stage, ChunkRequest frames) {
-        return ActivityBoundary.call(progress -> run(stage.name(), frames, progress));
+        return VideoSteps.call(frames.video(), progress -> run(stage.name(), frames, progress));
     }
 
     private StepStats propose(Step step, ChunkRequest chunk) {
-        return ActivityBoundary.call(progress -> run(step.label(), chunk, progress));
+        return VideoSteps.call(chunk.video(), progress -> run(step.label(), chunk, progress));
     }
 
     StepStats run(String stage, ChunkRequest chunk, StepProgress progress) {

@@ -40,7 +40,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
     @Override
     public boolean hasEmbeddings(NamingRequest request) {
         ClassesConfig config = request.config().classes();
-        return ActivityBoundary.call(progress -> {
+        return VideoSteps.call(request.video().info(), progress -> {
             try (Encoder encoder = encoders.apply(config)) {
                 return new ClassEmbeddings(store, config, encoder).areStored()
                         && new TrackEmbeddings(store, request.video(), encoder).areStored();
@@ -52,7 +52,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
     public StepStats embedTracks(NamingRequest request) {
         ClassesConfig config = request.config().classes();
         VideoInfo info = request.video().info();
-        return ActivityBoundary.call(progress -> {
+        return VideoSteps.call(info, progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin();
                     Encoder encoder = encoders.apply(config)) {
                 synchronized (embeddingClasses) {
@@ -70,7 +70,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
 
     @Override
     public VideoResult nameTracks(NamingRequest request) {
-        return ActivityBoundary.call(progress -> {
+        return VideoSteps.call(request.video().info(), progress -> {
             try (Encoder encoder = encoders.apply(request.config().classes())) {
                 return new TrackNaming(store, request.config()).process(request.video(), encoder);
             }

@@ -8,6 +8,7 @@ import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
@@ -28,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +40,12 @@ import java.util.stream.Stream;
 record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress progress) {
     MatchingResult process() {
         List<Proposer> all = work.proposers().stream()
-                .filter(proposer -> !proposer.isIdle(work.keys(), host.store()))
+                .filter(proposer -> !(proposer.role() instanceof Role.NeedsEvidence adding
+                        && adding.idle().of(work.keys(), host, progress)))
                 .toList();
-        Optional<Proposer.Revision> revision = all.get(0).revision(work.keys(), host, progress);
+        Optional<Role.Revision> revision = all.get(0).role() instanceof Role.Revises revising
+                ? Optional.of(revising.revision().of(work.keys(), host, progress))
+                : Optional.empty();
         List<Proposer> proposers = revision.isPresent() ? all.subList(1, all.size()) : all;
         Plan plan = work.keys().config().plan();
         List<Integer> shots = new Shots(host.store(), work.keys()).starts();
@@ -56,7 +61,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         shots,
                         plan.config().matching(),
                         plan.proposers() + " " + TrackCombination.VERSION
-                                + revision.map(Proposer.Revision::identity).orElse(""),
+                                + revision.map(Role.Revision::identity).orElse(""),
                         (found, spill) -> {
                             List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, plan, spill);
                             return revision.map(one -> one.change().apply(tracks, spill))
@@ -102,7 +107,9 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         StepProgress frames = progress.tally("frames combined");
         Runnable alive = () -> frames.finished(0);
         List<List<Track>> all = new ArrayList<>(found);
-        all.set(0, proposers.get(0).withGivenMasks(all.get(0), video, host.store(), spill, progress));
+        if (proposers.get(0).role() instanceof Role.KeepsGivenMasks given) {
+            all.set(0, given.insertion().into(all.get(0), video, host.store(), spill, progress));
+        }
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
             Proposer stronger = proposers.get(i);
@@ -110,7 +117,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
             TrackCombination.Masks preferred = stronger.tracking().prompts()
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
-            tracks = stronger.needsEvidence()
+            tracks = stronger.role() instanceof Role.NeedsEvidence
                     ? new CrossCheck(all.get(i), spill, alive).process(weak)
                     : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
@@ -120,7 +127,8 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
     private List<Track> admitted(List<Track> weak, Proposer stronger) {
         View view = View.of(video, host.store());
         BitSet exclusive = new BitSet();
-        stronger.exclusiveFrames(work.keys(), host, progress).stream()
+        work.chosenShots(stronger, host, progress).orElse(List.of()).stream()
+                .flatMapToInt(shot -> IntStream.range(shot.first(), shot.end()))
                 .flatMap(view::span)
                 .forEach(exclusive::set);
         return exclusive.isEmpty()
@@ -136,20 +144,21 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
 
     /** @param unnamed whether a track has no class */
     private MatchingResult named(MatchingResult matched, List<Proposer> proposers, boolean unnamed) {
-        List<Proposer> naming = proposers.stream()
-                .filter(proposer -> !proposer.classes(host.store()).isEmpty())
+        List<Proposer.Classes> naming = proposers.stream()
+                .map(proposer -> proposer.classes(host.store()))
+                .filter(own -> !own.names().isEmpty())
                 .toList();
         if (naming.isEmpty()) {
             return matched;
         }
         List<ClassDefinitions.Definition> classes = Stream.concat(
-                        naming.stream().flatMap(proposer -> proposer.classes(host.store()).stream()),
+                        naming.stream().flatMap(own -> own.names().stream()),
                         unnamed ? Stream.of(ClassNames.NONE) : Stream.empty())
                 .distinct()
                 .map(ClassDefinitions.Definition::of)
                 .toList();
         return matched.with(new Naming(
-                naming.get(0).name(),
+                naming.get(0).namedBy(),
                 new ClassDefinitions(classes, List.of()).store(host.store()),
                 JsonLines.store(host.store(), List.of()),
                 matched.chunks(),

@@ -42,14 +42,16 @@ public record VideoPredictor(Host host, Networks networks, VideoProber prober, P
         for (FrameRange frames : work.keys().chunks()) {
             ChunkRequest chunk = new ChunkRequest(video.view(), frames, config);
             if (!work.ofFirstPass(frames).allMatch(key -> host.store().has(key.hex()))) {
-                chunks.estimateFlow(chunk, progress);
+                if (work.keys().hasFlow()) {
+                    chunks.estimateFlow(chunk, progress);
+                }
                 chunks.run(Step.PREDICT.label(), chunk, progress);
             }
             videos.refineMasks(chunk, progress);
             // A step finishes its chunk when the worker stops, so this is where that is heard.
             progress.finished(frames.end());
         }
-        ChunkRequest all = new ChunkRequest(video, new FrameRange(0, video.frames()), config);
+        ChunkRequest all = ChunkRequest.all(video, config);
         List<Integer> shots = videos.findObjects(all, progress).shots();
         return videos.matchMasks(all, progress).of(video, List.of(), shots);
     }

@@ -1,12 +1,12 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
@@ -16,57 +16,72 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The work on the view of a video, as its proposers declare it, with the keys of all results. It looks at the models that the settings name, without
  * loading them.
  *
- * @param proposers the strongest first
  * @param flowModels what the statistics of flow name
  */
-record VideoWork(VideoKeys keys, List<Proposer> proposers, RunPlan plan, List<ModelUse> flowModels) {
+record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
 
     static VideoWork of(VideoInfo view, PipelineConfig config, Networks networks) {
-        RunPlan plan = RunPlan.of(config, networks);
+        Planner planner = Planner.of(config, networks);
+        if (!planner.hasFlow()) {
+            return new VideoWork(new VideoKeys(view, config, "", "", planner.hasShots()), planner, List.of());
+        }
         List<ModelUse> shipped = config.plan().usesObjectness()
                 ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
                 : List.of();
-        try (FlowEstimator estimator = networks.flow(plan.flow())) {
+        try (FlowEstimator estimator = networks.flow(planner.flow())) {
             String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();
-            VideoKeys keys = new VideoKeys(view, config, plan.skipsFlow() ? "" : estimator.identity(), objectness);
+            VideoKeys keys = new VideoKeys(view, config, estimator.identity(), objectness, planner.hasShots());
             List<ModelUse> models =
                     Stream.concat(estimator.model().stream(), shipped.stream()).toList();
-            return new VideoWork(keys, plan.proposers(), plan, models);
+            return new VideoWork(keys, planner, models);
         }
+    }
+
+    /** The strongest first. */
+    List<Proposer> proposers() {
+        return planner.proposers();
+    }
+
+    List<Stage> stages() {
+        return planner.stages();
+    }
+
+    /** The settings with which the video is labelled: those of a proposer that suits all of it, or else the given ones. */
+    PipelineConfig suitedSettings(Host host, StepProgress progress) {
+        return proposers().stream()
+                .flatMap(proposer -> proposer.role() instanceof Role.TakesShots taking
+                        ? taking.alone().of(keys, host, progress).stream()
+                        : Stream.empty())
+                .findFirst()
+                .orElse(keys.config());
+    }
+
+    /** The shots that a proposer has chosen, in frames of the view; empty for one that works in all. */
+    Optional<List<FrameRange>> chosenShots(Proposer proposer, Host host, StepProgress progress) {
+        return proposer.role() instanceof Role.TakesShots taking
+                ? Optional.of(taking.shots().of(keys, host, progress))
+                : Optional.empty();
     }
 
     /** The same with those proposers alone that have work in this video, whose shots are known. */
     VideoWork applicable(Host host, StepProgress progress) {
-        List<Proposer> applying = proposers.stream()
-                .filter(proposer -> proposer.applies(keys, host, progress))
+        List<Proposer> applying = proposers().stream()
+                .filter(proposer -> chosenShots(proposer, host, progress)
+                        .filter(List::isEmpty)
+                        .isEmpty())
                 .toList();
-        return new VideoWork(keys, applying, plan, flowModels);
-    }
-
-    /** The same for the steps after the objects. Where a released worker has found those, the video is finished with them. */
-    VideoWork asFound(ArtifactStore store) {
-        if (ReleasedWork.of(this).noneMatch(released -> released.isAlone(store))) {
-            return this;
-        }
-        List<Proposer> released = proposers.stream()
-                .map(proposer -> proposer.released().orElse(proposer))
-                .toList();
-        return new VideoWork(keys, released, plan, flowModels);
-    }
-
-    /** The weakest proposer's come first, since a stronger one may add to its objects. */
-    List<Stage> stages() {
-        List<Stage> stages = new ArrayList<>();
-        proposers.forEach(proposer -> stages.addAll(0, proposer.stages()));
-        return stages;
+        return new VideoWork(keys, new Planner(keys.config(), applying), flowModels);
     }
 
     /** Runs the stages of this name, unless their results are stored. */
@@ -83,13 +98,13 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, RunPlan plan, List<Mo
         return Stream.concat(
                 keys.hasFlow() ? Stream.of(keys.coarseFlow(chunk), keys.tokens(chunk)) : Stream.empty(),
                 stages().stream()
-                        .filter(stage -> stage.scope() == Stage.Scope.CHUNK)
+                        .filter(stage -> stage.scope() == Scope.CHUNK)
                         .flatMap(stage -> stage.lastResult(keys, chunk).stream()));
     }
 
     /** The final masks that begin in a window. */
     Stream<StepKey> masks(FrameRange window) {
-        return Stream.concat(proposers.stream(), ReleasedWork.of(this).map(ReleasedWork::released))
+        return proposers().stream()
                 .flatMap(proposer -> proposer.segmenter().units(keys, window).stream()
                         .map(unit -> proposer.segmenter().key(proposer.proposals(keys), unit)));
     }
@@ -112,12 +127,10 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, RunPlan plan, List<Mo
         return all;
     }
 
-    /** The statistics of all steps and stages before any work, with the models that they compute with. */
+    /** The statistics of all stages before any work, with the models that they compute with. */
     List<StepStats> emptyStats() {
-        Stream<String> names = Stream.concat(
-                plan.stepsWithWork().stream().map(Step::label),
-                stages().stream().map(Stage::name));
-        return names.distinct()
+        return planner.plan().stages().stream()
+                .map(VideoPlan.Stage::name)
                 .map(name ->
                         StepStats.timed(name, 0).with(models(name).distinct().toList()))
                 .toList();
@@ -128,7 +141,7 @@ record VideoWork(VideoKeys keys, List<Proposer> proposers, RunPlan plan, List<Mo
             return flowModels.stream();
         }
         return name.equals(Step.CRF.label())
-                ? proposers.stream().flatMap(proposer -> proposer.segmenter().models().stream())
+                ? proposers().stream().flatMap(proposer -> proposer.segmenter().models().stream())
                 : stages().stream()
                         .filter(stage -> stage.name().equals(name))
                         .flatMap(stage -> stage.models().stream());

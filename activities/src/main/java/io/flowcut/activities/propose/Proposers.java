@@ -10,8 +10,10 @@ import io.flowcut.activities.propose.detector.DetectorProposer;
 import io.flowcut.activities.propose.fixed.FixedProposer;
 import io.flowcut.activities.propose.model.ModelProposer;
 import io.flowcut.activities.propose.motion.MotionProposer;
+import io.flowcut.activities.propose.prompts.GivenProposer;
 import io.flowcut.activities.propose.prompts.PromptProposer;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 
@@ -24,7 +26,7 @@ public final class Proposers {
             ModelProposer::of,
             CutProposer::of,
             FixedProposer::of,
-            CrowdProposer::of,
+            CrowdProposer.beside(MotionProposer::of),
             MotionProposer::of);
 
     private Proposers() {}
@@ -37,5 +39,10 @@ public final class Proposers {
     /** Refuses what was given with a video and does not fit it, before any work is done. */
     public static void check(VideoInfo video, ArtifactStore store, StepProgress progress) {
         PromptProposer.check(video, store, progress);
+    }
+
+    /** The frames of a video in which what was given with it is taken to have all objects. */
+    public static List<FrameRange> completeFrames(VideoInfo video, ArtifactStore store, StepProgress progress) {
+        return GivenProposer.completeFrames(video, store, progress);
     }
 }

@@ -3,9 +3,12 @@ package io.flowcut.activities.shots;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.View;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.ByteBuffer;
@@ -31,7 +34,7 @@ public record Shots(RecordStore store, VideoKeys keys) {
         StepKey key = keys.shots();
         int frames = keys.video().frames();
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            if (!keys.config().plan().needsFlow()) {
+            if (!keys.hasShots()) {
                 return StepStats.timed(STEP, 0);
             }
             if (store.has(key.hex())) {
@@ -70,12 +73,24 @@ public record Shots(RecordStore store, VideoKeys keys) {
      * @throws io.flowcut.workflows.error.FlowCutException of type LostArtifact when they are gone
      */
     public List<Integer> starts() {
-        if (!keys.config().plan().needsFlow()) {
+        if (!keys.hasShots()) {
             return List.of(0);
         }
         try (Records records = Records.open(store, keys.shots())) {
             IntBuffer starts = ByteBuffer.wrap(records.next()).asIntBuffer();
             return IntStream.range(0, starts.limit()).mapToObj(starts::get).toList();
         }
+    }
+
+    /** Shots of a video's view in frames of the whole video. */
+    public static List<FrameRange> inWholeVideo(List<FrameRange> shots, VideoInfo video, ArtifactStore store) {
+        View view = View.of(video, store);
+        return shots.stream()
+                .map(shot -> new FrameRange(
+                        view.start(shot.first()),
+                        shot.end() < view.frames()
+                                ? view.start(shot.end())
+                                : video.labelled().end()))
+                .toList();
     }
 }

@@ -21,10 +21,11 @@ import java.util.stream.IntStream;
  * @param video the view
  * @param estimator identity of what estimates optical flow; empty where no proposer needs it
  * @param objectness digest of that network; empty without it
+ * @param hasShots whether cuts are looked for; else the video is one shot
  */
-public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness) {
+public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness, boolean hasShots) {
     public boolean hasFlow() {
-        return config.plan().needsFlow() && !estimator.isEmpty();
+        return !estimator.isEmpty();
     }
 
     public StepKey flow(FrameRange chunk) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.flowcut.activities.propose.motion.foreground.PannedShot;
+import io.flowcut.activities.propose.foreground.PannedShot;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

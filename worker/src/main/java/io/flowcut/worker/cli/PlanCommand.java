@@ -5,7 +5,7 @@ import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.label.RunPlan;
+import io.flowcut.activities.label.Planner;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
@@ -14,6 +14,7 @@ import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
         description = {
             "Show the steps of a job, or estimate its time and cost.",
             "",
-            "Without --measured, it prints the steps that the settings lead to, each with its queue and the settings that it gets.",
+            "Without --measured, it prints the steps that the settings lead to, each with its queue, its inputs and the settings that it gets.",
             "",
             "For an estimate, first label a sample of your videos on a machine like the workers: a CPU machine"
                     + " for the default method, which uses no GPU. The plan is the number of frames"
@@ -103,13 +104,13 @@ final class PlanCommand extends BaseCommand {
 
     private void printSteps() {
         FlowCutConfig given;
-        RunPlan run;
+        Planner run;
         try (WorkFolder work = new WorkFolder()) {
             given = loadWithModel(
                     config, List.of(), storage -> storage.options(work.path().toString()));
             try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
                     AnyFiles files = new AnyFiles(given.storage().options(""))) {
-                run = RunPlan.of(given.pipeline(), Networks.of(runtime, Architectures.TRAINABLE, files));
+                run = Planner.of(given.pipeline(), Networks.of(runtime, Architectures.TRAINABLE, files));
             }
         }
         Map<String, Object> asGiven = ConfigSchema.values(given);
@@ -119,12 +120,18 @@ final class PlanCommand extends BaseCommand {
         printf(
                 "objects are proposed by %s, with %s masks%n",
                 proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");
+        VideoPlan plan = run.plan();
+        plan.proposers().stream()
+                .filter(one -> !one.everyShot())
+                .forEach(one -> println("  " + one.name()
+                        + " works in the shots that it suits; if it suits a whole video, only its stages run"));
         List<Object> steps = new ArrayList<>();
-        for (RunPlan.Planned step : run.steps()) {
+        for (VideoPlan.Stage step : plan.stages()) {
             printf("%s, on the queue %s%n", step.name(), step.queue());
+            println("  " + inWords(step));
             Map<String, Object> settings = new LinkedHashMap<>();
             // Two proposers may each have their own values of the same keys.
-            for (Record part : step.settings()) {
+            for (Record part : run.settings(step)) {
                 ConfigSchema.values(part).forEach((key, value) -> {
                     settings.put(key, value);
                     Object asked = asGiven.get(key);
@@ -133,7 +140,20 @@ final class PlanCommand extends BaseCommand {
             }
             steps.add(Map.of("step", step.name(), "queue", step.queue(), "settings", settings));
         }
-        json.print(terminal(), Map.of("proposer", proposer, "steps", steps));
+        json.print(terminal(), Map.of("proposer", proposer, "steps", steps, "plan", plan));
+    }
+
+    private static String inWords(VideoPlan.Stage stage) {
+        String frames = switch (stage.scope()) {
+            case CHUNK -> "for each chunk";
+            case WINDOW -> "for each chunk or window";
+            case VIDEO -> "for the whole video";
+        };
+        return frames
+                + (stage.proposers().isEmpty()
+                        ? ""
+                        : "; finds the objects of " + String.join(" and ", stage.proposers()))
+                + (stage.inputs().isEmpty() ? "" : "; reads " + String.join(", ", stage.inputs()));
     }
 
     private static double secondsPerFrame(Path file) {

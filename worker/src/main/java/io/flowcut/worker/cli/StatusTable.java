@@ -83,6 +83,9 @@ final class StatusTable {
             for (JobStatus.InWork video : videos.inWork()) {
                 String frames = video.frames() > 0 ? video.framesDone() + "/" + video.frames() : "";
                 row(text, "%-10s %-10s %13s  %s", video.state(), video.stage(), frames, video.videoId());
+                if (video.plan() != null) {
+                    row(text, "%-36s %s", "", video.plan().inWords());
+                }
             }
         }
         if (!videos.failures().isEmpty()) {

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.RetryPolicy;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
@@ -89,7 +90,9 @@ final class StepMetrics extends AroundActivities implements StorageListener {
 
     private static String outcome(Throwable thrown) {
         if (thrown instanceof ApplicationFailure failure) {
-            return failure.getType().equals(RetryPolicy.WORKER_STOPPING) ? "interrupted" : "failed";
+            boolean handedOn = failure.getType().equals(RetryPolicy.WORKER_STOPPING)
+                    || PlanVersion.refusedBy(failure).isPresent();
+            return handedOn ? "interrupted" : "failed";
         }
         if (thrown instanceof StepStoppedException stopped) {
             return stopped.reason() == StepStoppedException.Reason.CANCELLED ? "cancelled" : "interrupted";

@@ -13,6 +13,7 @@ import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoPlan;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,6 +134,7 @@ public record RunSummary(
      *
      * @param uri where it was read from
      * @param digest SHA-256 of its content
+     * @param plan how it was labelled; null where a release without plans has taken part
      * @param shots the first frame of each shot
      * @param fixedCamera the shots that background subtraction has labelled; the others have the method that {@code labelledBy} names
      * @param footage what is labelled of it, and what was detected
@@ -151,6 +153,7 @@ public record RunSummary(
             int tracks,
             int segments,
             List<Step> steps,
+            @Nullable VideoPlan plan,
             List<Integer> shots,
             List<FrameRange> fixedCamera,
             Footage footage,

@@ -33,6 +33,7 @@ import io.flowcut.workflows.training.TrainingResult;
 import io.flowcut.workflows.training.TrainingWorkflow;
 import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.upgrade.NewerWorker;
+import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.grpc.StatusRuntimeException;
 import io.temporal.api.common.v1.Payloads;
@@ -43,6 +44,7 @@ import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionResponse;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowException;
 import io.temporal.client.WorkflowExecutionDescription;
+import io.temporal.client.WorkflowQueryException;
 import io.temporal.common.converter.DataConverter;
 import io.temporal.common.converter.DataConverterException;
 import java.time.Duration;
@@ -149,7 +151,7 @@ final class JobObserver {
         List<GpuUse> uses = new ArrayList<>(List.of(whole.gpu()));
         List<InWork> inWork = running.stream()
                 .limit(MOST_ASKED)
-                .map(video -> video(video, uses))
+                .map(video -> video(video, uses, running.indexOf(video) < MOST_DESCRIBED))
                 .toList();
         List<InWork> opened =
                 inWork.stream().filter(video -> video.frames() > 0).toList();
@@ -240,20 +242,30 @@ final class JobObserver {
     }
 
     /** @param uses to which what the video has taken is added, unless it ended and its dataset counts it */
-    private InWork video(RunningVideo video, List<GpuUse> uses) {
+    private InWork video(RunningVideo video, List<GpuUse> uses, boolean withPlan) {
         try {
-            Progress part = client.newWorkflowStub(VideoWorkflow.class, video.workflowId())
-                    .progress();
+            VideoWorkflow workflow = client.newWorkflowStub(VideoWorkflow.class, video.workflowId());
+            Progress part = workflow.progress();
             if (!part.state().equals("done") && !part.state().equals("failed")) {
                 uses.add(part.gpu());
             }
             long frames = part.frames() + (part.stage().equals("objects") ? searched(video, part) : 0);
             // The job writes the masks of a video whose own workflow has ended.
             String stage = part.state().equals("done") ? "export" : part.stage();
-            return new InWork(video.videoId(), part.state(), stage, frames, part.totalFrames());
+            return new InWork(
+                    video.videoId(), part.state(), stage, frames, part.totalFrames(), withPlan ? plan(workflow) : null);
         } catch (WorkflowException | StatusRuntimeException e) {
             // It has not started yet, or has just ended.
-            return new InWork(video.videoId(), "running", "", 0, 0);
+            return new InWork(video.videoId(), "running", "", 0, 0, null);
+        }
+    }
+
+    private static @Nullable VideoPlan plan(VideoWorkflow video) {
+        try {
+            return video.plan().orElse(null);
+        } catch (WorkflowQueryException e) {
+            // A worker of a release without plans has answered.
+            return null;
         }
     }
 

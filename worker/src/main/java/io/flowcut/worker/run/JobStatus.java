@@ -3,6 +3,7 @@ package io.flowcut.worker.run;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.step.Work;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.VideoPlan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +70,16 @@ public record JobStatus(
      * A video in work.
      *
      * @param frames its length; 0 while not known
+     * @param plan its proposers and stages; null until the plan is made, and for all but the first few videos
      */
-    public record InWork(String videoId, String state, String stage, long framesDone, long frames) {}
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record InWork(
+            String videoId,
+            String state,
+            String stage,
+            long framesDone,
+            long frames,
+            @Nullable VideoPlan plan) {}
 
     /**
      * How well a training does.

@@ -22,7 +22,7 @@ import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
-import io.flowcut.activities.propose.prompts.GivenProposer;
+import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.config.ConfigSchema;
@@ -165,7 +165,7 @@ final class SummaryWriter {
     private List<FrameRange> givenCompletely(VideoInfo video) {
         PipelineConfig pipeline = config.pipeline();
         return pipeline.plan().labelsGivenFramesAlone() && !pipeline.prompts().addMissing()
-                ? GivenProposer.completeFrames(video, storage.artifacts(), outputs.progress())
+                ? Proposers.completeFrames(video, storage.artifacts(), outputs.progress())
                 : List.of();
     }
 
@@ -236,6 +236,7 @@ final class SummaryWriter {
                 result.trackCount(),
                 result.segmentCount(),
                 steps(result.stats()),
+                result.plan().orElse(null),
                 result.shots(),
                 info.fixedCamera(),
                 info.footage(),

@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.ChunkActivitiesImpl;
 import io.flowcut.activities.label.ClassActivitiesImpl;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
-import io.flowcut.activities.label.RunPlan;
+import io.flowcut.activities.label.Planner;
 import io.flowcut.activities.label.VideoActivitiesImpl;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.encoder.Encoder;
@@ -45,7 +45,6 @@ import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
@@ -119,7 +118,7 @@ public class StandardPipeline implements Pipeline {
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
         Consumer<PipelineConfig> check = run -> {
             checkModels(run, networks);
-            if (run.plan().steps().contains(Plan.Step.CLASSES)) {
+            if (run.plan().namesTracks()) {
                 checkEncoder(encoders.apply(run.classes()), runtime);
             }
         };
@@ -158,7 +157,7 @@ public class StandardPipeline implements Pipeline {
                             ? "detector: " + name + " on " + runtime.describe(trained.check(name))
                             : describe(runtime, name, ModelCard.Kind.DETECTOR));
         }
-        RunPlan.of(run, networks)
+        Planner.of(run, networks)
                 .segmenters()
                 .flatMap(segmenter -> segmenter.sam().stream())
                 .distinct()

@@ -58,10 +58,25 @@ class PlanCommandTest extends CommandTest {
                         "matching, on the queue flowcut-cpu");
         assertThat(out.toString().lines())
                 .contains(
+                        "  for the whole video; finds the objects of motion; reads flow, tokens",
                         "  flow.stride=2",
                         "  footage.autoStride=false (adapted from true)",
                         "  crf.iterations=10",
                         "  outline.model=sam2.1-hiera-tiny");
+    }
+
+    @Test
+    void aFixedCameraNeedsNeitherFlowNorAPassForMasks() throws IOException {
+        assertThat(run("plan", "--set", "fixed.camera=always", "--json"))
+                .as("%s", err)
+                .isZero();
+
+        JsonNode plan = new ObjectMapper()
+                .readTree(out.toString().strip().lines().reduce("", (first, last) -> last))
+                .get("plan");
+        assertThat(plan.get("proposers").findValuesAsText("name")).containsExactly("fixed");
+        assertThat(plan.get("stages").findValuesAsText("name"))
+                .containsExactly("probe", "objects", "background", "matching");
     }
 
     @Test

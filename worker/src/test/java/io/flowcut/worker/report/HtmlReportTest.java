@@ -122,6 +122,7 @@ class HtmlReportTest {
                         1,
                         0,
                         List.of(),
+                        null,
                         List.of(0),
                         List.of(),
                         v.info().footage(),

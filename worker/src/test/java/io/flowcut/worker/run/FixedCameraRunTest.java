@@ -102,6 +102,9 @@ class FixedCameraRunTest {
                 .contains("background")
                 .doesNotContain("flow", "tokens", "crf");
         assertThat(run().get("models")).isEmpty();
+        assertThat(run().at("/videos/0/plan/proposers")).hasToString("[{\"name\":\"fixed\",\"everyShot\":true}]");
+        assertThat(run().at("/videos/0/plan/stages").findValuesAsText("name"))
+                .containsExactly("probe", "objects", "background", "matching");
     }
 
     @Test
@@ -109,6 +112,9 @@ class FixedCameraRunTest {
         label(FRAMES + 10, frame -> frame < FRAMES ? still(frame) : panning(frame));
 
         assertThat(run().at("/videos/0/shots")).hasToString("[0,30]");
+        assertThat(run().at("/videos/0/plan/proposers").findValuesAsText("name"))
+                .containsExactly("fixed", "crowd", "motion");
+        assertThat(run().at("/videos/0/plan/proposers/0/shots")).isEqualTo(run().at("/videos/0/fixedCamera"));
         assertThat(run().at("/videos/0/fixedCamera")).hasToString("[{\"first\":0,\"end\":30}]");
         assertEachSquareIsOneTrack();
     }

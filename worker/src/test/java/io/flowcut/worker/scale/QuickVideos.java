@@ -30,6 +30,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
@@ -75,7 +76,7 @@ final class QuickVideos {
         public VideoResult labelVideo(VideoRequest request) {
             String dataset = request.reportTo().orElseThrow();
             try {
-                VideoResult result = label(request.video());
+                VideoResult result = label(request.video().withPlanVersion(0));
                 report(
                         dataset,
                         VideoEnd.labelled(result, GpuUse.of(result.stats(), request.config()))
@@ -112,6 +113,11 @@ final class QuickVideos {
         @Override
         public Progress progress() {
             return new Progress("chunks", "running", 0, 1, 0, -1, 0, 0, GpuUse.NONE);
+        }
+
+        @Override
+        public Optional<VideoPlan> plan() {
+            return Optional.empty();
         }
 
         @Override

@@ -69,6 +69,11 @@ class DrainTest {
         }
 
         @Override
+        public Planned planVideo(ChunkRequest video) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public ChunksMissing findMissing(ChunkSearch search) {
             throw new UnsupportedOperationException();
         }

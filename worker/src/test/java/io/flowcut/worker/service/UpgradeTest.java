@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.video.TestVideo;
+import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess.Release;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.api.common.v1.Payloads;
 import io.temporal.api.history.v1.HistoryEvent;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -35,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Workers of the last release and of today share jobs on a real Temporal server. */
 @Tag("slow")
 class UpgradeTest {
-    private static final int VIDEOS = 6;
+    private static final int VIDEOS = 5;
 
     @TempDir
     Path folder;
@@ -59,52 +62,45 @@ class UpgradeTest {
     }
 
     @Test
-    void aJobGetsTheLabelsOfAPlainRunThroughUpgradeAndRollback() throws Exception {
+    void eachVideoGetsTheLabelsOfOneVersionThroughUpgradeAndRollback() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
             ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
             Path videos = Cluster.videos(folder, VIDEOS, 16);
             String job = cluster.submit(videos, "--set", "dataset.parallelism=1");
+            pauseInVideo(cluster, job, 1);
 
-            labelUntil(cluster, job, 1);
-            ProgramProcess today = cluster.worker();
-            // Both take work of the same video, as in a rolling upgrade.
-            labelUntil(cluster, job, 2);
+            ProgramProcess today = cluster.beginWorker();
             assertThat(released.terminate(60)).isZero();
-            labelUntil(cluster, job, 4);
-            ProgramProcess rolledBack =
-                    cluster.beginReleasedWorker(Release.LAST).await("worker ready");
+            JobStatus.InWork planned = pauseInVideo(cluster, job, 2);
+            assertThat(planned.plan()).isNotNull();
+            assertThat(cluster.run("status", job).out()).contains("motion: probe, flow, tokens, objects");
+
+            cluster.beginReleasedWorker(Release.LAST);
             assertThat(today.terminate(60)).isZero();
             cluster.jobs().resume(job);
+            awaitMessage(cluster, job, "waits for a newer worker that knows \"planVersion\"");
+            settingsThatTheReleaseRefusesWait(cluster, job);
+            theReleaseFinishesADefaultJob(cluster, videos.resolve("video-0"));
+
+            // Both are offered the rest of the work, as in a rolling upgrade.
+            cluster.beginWorker();
             Cluster.Run result = cluster.result(job);
             assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+            assertThat(client.streamHistory(job)).noneMatch(HistoryEvent::hasWorkflowTaskFailedEventAttributes);
 
-            List<HistoryEvent> events = Stream.concat(
-                            Stream.of(job),
-                            IntStream.range(0, VIDEOS).mapToObj(i -> WorkflowIds.video(job, "video-" + i)))
-                    .flatMap(client::streamHistory)
+            List<Boolean> byToday = IntStream.range(0, VIDEOS)
+                    .mapToObj(i -> WorkflowIds.video(job, "video-" + i))
+                    .map(video -> client.newWorkflowStub(VideoWorkflow.class, video))
+                    .map(video -> WorkflowStub.fromTyped(video)
+                            .getResult(VideoResult.class)
+                            .plan()
+                            .isPresent())
                     .toList();
-            assertThat(events).noneMatch(HistoryEvent::hasWorkflowTaskFailedEventAttributes);
-            assertThat(events)
-                    .as("no video begins again because a released worker has left out a step")
-                    .allMatch(event -> event.getWorkflowExecutionStartedEventAttributes()
-                            .getContinuedExecutionRunId()
-                            .isEmpty());
-            for (ProgramProcess worker : List.of(released, today, rolledBack)) {
-                assertThat(worker.err()).contains("computed frames").doesNotContain("Unrecognized field");
-                assertThat(events)
-                        .anyMatch(event -> event.getWorkflowTaskCompletedEventAttributes()
-                                .getIdentity()
-                                .startsWith(worker.pid() + "@"));
-            }
+            assertThat(byToday).startsWith(false, true, true);
             Path plain = folder.resolve("plain");
             Cluster.Run alone = Cluster.run(
                     Map.of(), Cluster.quick("label", videos.toString(), "--out", plain.toString(), "--name", "t"));
             assertThat(alone.exitCode()).as(alone.err()).isZero();
-            assertThat(Json.COMPACT
-                            .readTree(plain.resolve("annotations.json").toFile())
-                            .get("annotations"))
-                    .hasSizeGreaterThanOrEqualTo(VIDEOS);
-            // The release divides the foreground by another method, so each video has the labels of one of the two.
             Path earlier = folder.resolve("earlier");
             try (ProgramProcess release = ProgramProcess.released(
                     Release.LAST,
@@ -114,12 +110,48 @@ class UpgradeTest {
                     Cluster.quick("label", videos.toString(), "--out", earlier.toString(), "--name", "t"))) {
                 assertThat(release.waitFor(300)).as(release.err()).isZero();
             }
-            assertThat(Outputs.labelDigests(cluster.out())).hasSize(16 * VIDEOS + 2);
             for (int i = 0; i < VIDEOS; i++) {
                 String video = "video-" + i + "/";
-                assertThat(labels(cluster.out(), video)).as(video).isIn(labels(plain, video), labels(earlier, video));
+                assertThat(labels(cluster.out(), video))
+                        .as(video)
+                        .hasSizeGreaterThan(16)
+                        .isEqualTo(labels(byToday.get(i) ? plain : earlier, video));
             }
         }
+    }
+
+    /** The release knows both settings, but not that they can be combined. */
+    private void settingsThatTheReleaseRefusesWait(Cluster cluster, String like) throws Exception {
+        ObjectNode request = payload(
+                like,
+                event -> event.getWorkflowExecutionStartedEventAttributes().getInput());
+        request.withObject("/config/fixed").put("camera", "auto").put("count", 2);
+        request.withObject("/config/prediction").put("model", "any");
+        stub("counted").start(request);
+        awaitMessage(cluster, "counted", "waits for a newer worker");
+        client.newUntypedWorkflowStub("counted").terminate("seen");
+    }
+
+    private void theReleaseFinishesADefaultJob(Cluster cluster, Path video) {
+        Path out = folder.resolve("default");
+        Cluster.Run result = cluster.result(
+                cluster.run("submit", video.toString(), "--out", out.toString()).lastLine());
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(out.resolve("masks/video-0").toFile().list()).hasSize(16);
+    }
+
+    /** Goes on until a video has been probed and planned. The job is paused while workers start, or one of them would finish it alone. */
+    private static JobStatus.InWork pauseInVideo(Cluster cluster, String job, int video) throws InterruptedException {
+        Function<JobStatus, Optional<JobStatus.InWork>> begun = status -> Stream.ofNullable(status.videos())
+                .flatMap(all -> all.inWork().stream())
+                .filter(one -> one.videoId().equals("video-" + video)
+                        && one.frames() > 0
+                        && !one.stage().equals("probe"))
+                .findFirst();
+        cluster.jobs().resume(job);
+        JobStatus reached = cluster.await(job, status -> begun.apply(status).isPresent());
+        cluster.jobs().pause(job);
+        return begun.apply(reached).orElseThrow();
     }
 
     /** The digests of a video's masks, and its tracks and segments without the numbers that count through all videos. */
@@ -138,13 +170,6 @@ class UpgradeTest {
             }
         }
         return labels;
-    }
-
-    /** The job is paused while workers start, or one of them would finish it alone. */
-    private static void labelUntil(Cluster cluster, String job, int videos) throws InterruptedException {
-        cluster.jobs().resume(job);
-        cluster.await(job, status -> status.videos() != null && status.videos().done() >= videos);
-        cluster.jobs().pause(job);
     }
 
     /** Two files whose frame rate varies. With {@code footage.fps}, today's probe describes them in a field that the oldest release lacks. */
@@ -166,7 +191,7 @@ class UpgradeTest {
         try (Cluster cluster = new Cluster(server, folder)) {
             ProgramProcess today = cluster.beginWorker();
             String job = cluster.submit(variableRateVideos(), "--fps", "2", "--set", "dataset.parallelism=1");
-            labelUntil(cluster, job, 1);
+            pauseInVideo(cluster, job, 1);
             ObjectNode request = payload(
                     job,
                     event -> event.getWorkflowExecutionStartedEventAttributes().getInput());

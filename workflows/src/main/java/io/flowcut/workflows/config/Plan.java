@@ -4,14 +4,12 @@ import io.flowcut.workflows.TaskQueues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
- * The steps of a run that workers of every release know, and their queues. Workflows and activities both follow it. What these steps compute, and
- * any further stage, is declared by the proposers themselves.
+ * What the settings ask for, whatever the video: which proposers, with which networks. Which stages that takes is decided by the plan of each video.
  */
 public record Plan(PipelineConfig config) {
-    /** The steps in their order. */
+    /** The stages that have an activity of their own. */
     public enum Step {
         PROBE,
         FLOW,
@@ -37,20 +35,13 @@ public record Plan(PipelineConfig config) {
         }
     }
 
-    /** The kinds of proposers, each with the steps that it takes in a chunk after flow. */
     public enum Proposer {
         MOTION,
-        CUTS(Step.FEATURES, Step.NCUT),
-        MODEL(Step.PREDICT),
-        DETECTOR(Step.DETECT),
+        CUTS,
+        MODEL,
+        DETECTOR,
         PROMPTS,
-        FIXED;
-
-        private final List<Step> steps;
-
-        Proposer(Step... steps) {
-            this.steps = List.of(steps);
-        }
+        FIXED
     }
 
     /** Those that find objects, the strongest first. A weaker one adds only what the stronger ones lack. */
@@ -95,15 +86,6 @@ public record Plan(PipelineConfig config) {
         return has(Proposer.PROMPTS) && !config.prompts().learn();
     }
 
-    private Stream<Step> stepsOfProposers() {
-        return proposers().stream().flatMap(proposer -> proposer.steps.stream());
-    }
-
-    /** Whether objects are proposed in the step {@link Step#OBJECTS}, when every chunk has its flow. */
-    public boolean proposesInWholeVideo() {
-        return has(Proposer.MOTION);
-    }
-
     public boolean usesObjectness() {
         return has(Proposer.MOTION) && config.features().model().equals(FeaturesConfig.FLOWCUT);
     }
@@ -120,11 +102,6 @@ public record Plan(PipelineConfig config) {
                 && config.instances().without().equals(InstancesConfig.DEFAULT.without());
     }
 
-    /** Without flow, a video is one shot and takes no pass over its chunks. */
-    public boolean needsFlow() {
-        return !proposers().equals(List.of(Proposer.FIXED)) && !labelsGivenFramesAlone();
-    }
-
     /** Whether the list of classes chooses among a detector's. Examples and clusters name its tracks like any others. */
     public boolean filtersDetections() {
         return has(Proposer.DETECTOR) && config.classes().byText();
@@ -135,7 +112,7 @@ public record Plan(PipelineConfig config) {
         return config.classes().byText() && (has(Proposer.DETECTOR) || has(Proposer.PROMPTS));
     }
 
-    private boolean namesTracks() {
+    public boolean namesTracks() {
         boolean unnamed = hasOwnMethod()
                 || config.prompts().labels().filter(labels -> !labels.named()).isPresent();
         return config.classes().enabled() && (unnamed || !keepsClasses());
@@ -149,28 +126,6 @@ public record Plan(PipelineConfig config) {
     /** How a video is divided for the step that makes its masks. */
     public ChunkConfig windows(int frames) {
         return samTracks() ? config.outline().stretches(config.chunk(), frames) : config.chunk();
-    }
-
-    public List<Step> steps() {
-        return Stream.of(Step.values())
-                .filter(step -> switch (step) {
-                    case PROBE, OBJECTS, MATCHING -> true;
-                    case FLOW, TOKENS, CRF -> needsFlow();
-                    case PROMPTS -> followsPrompts();
-                    case EMBEDDINGS, CLASSES -> namesTracks();
-                    default -> stepsOfProposers().anyMatch(step::equals);
-                })
-                .toList();
-    }
-
-    /** The activities of a chunk that hand their results to each other on one host. */
-    public List<Step> onHost() {
-        return Stream.concat(Stream.of(Step.FLOW), stepsOfProposers()).toList();
-    }
-
-    /** All activities of a chunk. */
-    public List<Step> ofChunk() {
-        return Stream.concat(onHost().stream(), Stream.of(Step.CRF)).toList();
     }
 
     /**

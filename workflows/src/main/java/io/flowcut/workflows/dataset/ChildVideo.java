@@ -6,6 +6,7 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -118,7 +119,14 @@ final class ChildVideo {
         Optional<String> parent = Optional.of(Workflow.getInfo().getWorkflowId());
         boolean attributes = request.searchAttributes();
         VideoRequest labelling = new VideoRequest(
-                entry.video(), request.config(), dataset, attributes, Optional.empty(), 0, parent, owner);
+                entry.video().withPlanVersion(PlanVersion.CURRENT),
+                request.config(),
+                dataset,
+                attributes,
+                Optional.empty(),
+                0,
+                parent,
+                owner);
         String source = entry.video().uri();
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
                 .setWorkflowId(names.workflowId())

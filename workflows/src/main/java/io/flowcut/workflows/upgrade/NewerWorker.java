@@ -11,6 +11,7 @@ import io.temporal.common.interceptors.WorkflowInboundCallsInterceptorBase;
 import io.temporal.common.interceptors.WorkflowOutboundCallsInterceptor;
 import io.temporal.common.interceptors.WorkflowOutboundCallsInterceptorBase;
 import io.temporal.failure.ActivityFailure;
+import io.temporal.failure.ApplicationFailure;
 import io.temporal.workflow.Async;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.CompletablePromise;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
 /**
  * Makes an activity that a worker is too old for wait for a newer one. The workflow schedules it again, without limit and with all of
  * its attempts, so this works whichever release has refused it. A workflow that a worker cannot read waits by itself: Temporal
- * repeats its task.
+ * repeats its task. Where the video is the older one, the workflow is told so ({@link PlanVersion}).
  */
 public final class NewerWorker extends WorkerInterceptorBase {
     /** How the message of a job that waits begins. */
@@ -82,7 +83,7 @@ public final class NewerWorker extends WorkerInterceptorBase {
             CompletablePromise<R> result = Workflow.newPromise();
             // Made here, so that it is cancelled with the caller.
             CancellationScope waiting = Workflow.newCancellationScope(
-                    () -> result.completeFrom(Async.function(() -> untilAccepted(input, attempt))));
+                    () -> result.completeFrom(Async.function(() -> untilAccepted(input, first))));
             attempt.handle((value, failure) -> {
                 if (refusal(attempt).isPresent()) {
                     waiting.run();
@@ -94,20 +95,38 @@ public final class NewerWorker extends WorkerInterceptorBase {
             return new ActivityOutput<>(first.getActivityId(), result);
         }
 
-        private <R> R untilAccepted(ActivityInput<R> input, Promise<R> refused) {
-            if (Workflow.getVersion("newer worker", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION) {
-                return refused.get();
-            }
+        private <R> R untilAccepted(ActivityInput<R> input, ActivityOutput<R> refused) {
             long since = Workflow.currentTimeMillis();
-            Promise<R> attempt = refused;
-            for (Optional<String> why = refusal(attempt); why.isPresent(); why = refusal(attempt)) {
+            ActivityOutput<R> attempt = refused;
+            for (Optional<String> why = refusal(attempt.getResult());
+                    why.isPresent();
+                    why = refusal(attempt.getResult())) {
+                failIfOutdated(attempt);
+                if (Workflow.getVersion("newer worker", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION) {
+                    break;
+                }
                 long pause = (Workflow.currentTimeMillis() - since) / 4;
                 Workflow.upsertMemo(Map.of(Memos.WAITING, why.get()));
                 Workflow.sleep(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(pause, LONGEST_PAUSE_MILLIS)));
                 Workflow.upsertMemo(Map.of(Memos.WAITING, ""));
-                attempt = super.executeActivity(input).getResult();
+                attempt = super.executeActivity(input);
             }
-            return attempt.get();
+            return attempt.getResult().get();
+        }
+
+        /**
+         * Ends the wait if this worker is newer than the video. A worker of the video's own version goes on waiting, and histories have both. So
+         * each refusal has a marker of its own.
+         */
+        private static void failIfOutdated(ActivityOutput<?> refused) {
+            int version = PlanVersion.refusedBy(refused.getResult().getFailure().getCause())
+                    .orElse(PlanVersion.CURRENT);
+            if (version < PlanVersion.CURRENT
+                    && Workflow.getVersion("outdated " + refused.getActivityId(), Workflow.DEFAULT_VERSION, 1) == 1) {
+                throw ApplicationFailure.newNonRetryableFailure(
+                        "an older worker has begun the video; it begins again, and reuses what is stored",
+                        PlanVersion.OUTDATED);
+            }
         }
 
         /** Waits for the end of an activity. */

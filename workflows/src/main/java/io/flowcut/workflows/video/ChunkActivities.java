@@ -45,7 +45,7 @@ public interface ChunkActivities {
     StepStats followPrompts(ChunkRequest video);
 
     /**
-     * Runs a stage of any other proposer. The activities above run the stages that workers of earlier releases know.
+     * Runs any stage that has no activity of its own.
      *
      * @param frames a chunk of the view, or all of it
      */

@@ -7,8 +7,12 @@ import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
+import io.flowcut.workflows.video.VideoPlan.Scope;
+import io.flowcut.workflows.video.VideoPlan.Stage;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.Async;
 import io.temporal.workflow.CancellationScope;
@@ -19,9 +23,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +40,14 @@ final class ChunkPass {
     private final VideoInfo info;
     private final PipelineConfig config;
     private final ChunkConfig cut;
-    private final List<Step> steps;
+    private final VideoPlan plan;
+    private final Scope scope;
+    private final Function<ChunkSearch, ChunksMissing> search;
     private final int first;
     private final Set<Integer> missing = new HashSet<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
     private final List<Promise<Void>> coroutines = new ArrayList<>();
     private List<StepStats> stored = List.of();
-    private List<DeclaredStage> stages = List.of();
-    private Optional<PipelineConfig> better = Optional.empty();
     private @Nullable TemporalFailure failure;
     private int next;
     private int lookedUpTo;
@@ -54,15 +58,24 @@ final class ChunkPass {
     private long chunksPassed;
 
     /**
-     * @param cut how the video is cut for this pass
-     * @param steps all chunks have passed the steps before these
+     * @param view the frames that the chunks are of
+     * @param cut how they are cut for this pass
+     * @param scope that of the stages which it runs; all chunks have passed the stages before these
      */
-    ChunkPass(StagedWorkflow workflow, VideoCheckpoint from, PipelineConfig config, ChunkConfig cut, List<Step> steps) {
+    ChunkPass(
+            StagedWorkflow workflow,
+            VideoCheckpoint from,
+            VideoInfo view,
+            ChunkConfig cut,
+            Scope scope,
+            Function<ChunkSearch, ChunksMissing> search) {
         this.workflow = workflow;
-        this.config = config;
         this.cut = cut;
-        this.steps = steps;
-        info = from.info();
+        this.scope = scope;
+        this.search = search;
+        info = view;
+        config = from.config();
+        plan = from.plan();
         first = from.nextChunk();
         next = first;
         lookedUpTo = first;
@@ -73,19 +86,11 @@ final class ChunkPass {
     /** Takes a chunk through the steps of a pass. */
     interface Work {
         /** @param done is told of each step */
-        void run(ChunkRequest chunk, List<DeclaredStage> stages, Consumer<StepStats> done);
+        void run(ChunkRequest chunk, Consumer<StepStats> done);
     }
 
     int chunks() {
         return cut.chunks(info.frames());
-    }
-
-    /** The settings of a method that suits the video better. It is asked before {@link #run}, and the same search serves both. */
-    Optional<PipelineConfig> betterSettings() {
-        if (first == 0 && steps.contains(Step.FLOW)) {
-            lookUp(0);
-        }
-        return better;
     }
 
     /**
@@ -94,10 +99,11 @@ final class ChunkPass {
      * @return the first chunk that was not begun, because the history is full; the number of chunks when all are done
      */
     int run(Work work) {
-        CancellationScope scope = Workflow.newCancellationScope(() -> guard(() -> start(work)));
-        scope.run();
-        if (failure != null) {
-            scope.cancel("a step of another chunk failed");
+        CancellationScope all = Workflow.newCancellationScope(() -> guard(() -> start(work)));
+        all.run();
+        // What older workers are computing may be reused, and a newer one refuses its step at once.
+        if (failure != null && !FailureCause.of(failure).type().equals(PlanVersion.OUTDATED)) {
+            all.cancel("a step of another chunk failed");
         }
         coroutines.forEach(Promise::get);
         CancellationScope.throwCanceled();
@@ -118,7 +124,7 @@ final class ChunkPass {
             if (missing.contains(chunk)) {
                 inWork++;
                 coroutines.add(Async.procedure(() -> guard(() -> {
-                    work.run(new ChunkRequest(info, frames, config), stages, this::note);
+                    work.run(new ChunkRequest(info, frames, config), this::note);
                     countPassed(chunk, chunk + 1);
                     workflow.show();
                     inWork--;
@@ -151,19 +157,9 @@ final class ChunkPass {
 
     private void lookUp(int chunk) {
         lookedUpTo = Math.min(chunks(), chunk + LOOKED_UP);
-        workflow.awaitRunning();
-        ChunksMissing found = HostRun.onCpu(config)
-                .to("Look up which of the chunks " + chunk + " to " + (lookedUpTo - 1) + " are stored")
-                .findMissing(new ChunkSearch(info, config, chunk, lookedUpTo, steps.contains(Step.CRF)));
+        ChunksMissing found = search.apply(new ChunkSearch(info, config, chunk, lookedUpTo, scope == Scope.WINDOW));
         missing.addAll(found.chunks());
-        better = found.better();
-        Set<String> names = new HashSet<>();
-        steps.forEach(step -> names.add(step.label()));
-        if (steps.contains(Step.FLOW)) {
-            names.add(Step.TOKENS.label());
-            stages = found.stages();
-            stages.forEach(stage -> names.add(stage.name()));
-        }
+        List<String> names = plan.stages(scope).stream().map(Stage::name).toList();
         stored = found.steps().stream()
                 .filter(step -> names.contains(step.step()))
                 .toList();
@@ -187,16 +183,26 @@ final class ChunkPass {
 
     /** How far the video is, in steps of chunks. A frame that has passed half of its steps counts a half. */
     Progress progress() {
-        List<Step> all = config.plan().ofChunk();
-        long earlier = all.indexOf(steps.get(0));
+        long steps = activities(scope);
+        long all = activities(Scope.CHUNK) + activities(Scope.WINDOW);
+        long earlier = scope == Scope.CHUNK ? 0 : all - steps;
         // To find the objects of the whole video takes about as long as a step of all chunks; to find its shots
         // alone does not.
-        int between = config.plan().proposesInWholeVideo() ? 1 : 0;
-        long stepFrames = (earlier == 0 ? 0 : earlier + between) * info.frames() + steps.size() * framesPassed;
-        double frames = (double) stepFrames / (all.size() + between);
+        int between = plan.stage(Step.OBJECTS)
+                        .filter(stage -> !stage.proposers().isEmpty())
+                        .isPresent()
+                ? 1
+                : 0;
+        long stepFrames = (scope == Scope.CHUNK ? 0 : earlier + between) * info.frames() + steps * framesPassed;
+        double frames = (double) stepFrames / (all + between);
         long chunks = config.chunk().chunks(info.frames());
-        long done = earlier * chunks + steps.size() * chunksPassed;
-        Progress progress = workflow.progress(done, all.size() * chunks, frames, (long) frames, info.frames());
+        long done = earlier * chunks + steps * chunksPassed;
+        Progress progress = workflow.progress(done, all * chunks, frames, (long) frames, info.frames());
         return progress.with(GpuUse.of(stats.values(), config));
+    }
+
+    /** How many a chunk has in a pass. Tokens are part of the activity of flow. */
+    private long activities(Scope of) {
+        return plan.stages(of).stream().filter(stage -> !stage.is(Step.TOKENS)).count();
     }
 }

@@ -9,6 +9,7 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.RetryPolicy;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
+import io.flowcut.workflows.video.VideoPlan.Stage;
 import io.temporal.common.converter.DataConverterException;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.ApplicationFailure;
@@ -25,8 +26,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs the steps of a chunk on one host, where they hand their results to each other. When the host is lost, they begin again on
- * another one; after {@code chunk.maxPreemptions} losses on one that is not preempted. The settings decide which queue
- * that host polls ({@link Plan#queue}).
+ * another one; after {@code chunk.maxPreemptions} losses on one that is not preempted. The plan says which queue that
+ * host polls.
  */
 final class HostRun {
     /** Activities of a chunk whose host is lost once; of one that is lost more often there are few. */
@@ -71,7 +72,7 @@ final class HostRun {
     }
 
     /** Activities that fail when their host is lost, on any host that polls the queue. */
-    static <A> ActivityStubs<A> anyHost(Class<A> type, String queue, PipelineConfig config) {
+    private static <A> ActivityStubs<A> anyHost(Class<A> type, String queue, PipelineConfig config) {
         return stubs(type, queue, config).with(options -> options.setRetryOptions(RetryPolicy.ON_HOST));
     }
 
@@ -80,29 +81,23 @@ final class HostRun {
     }
 
     /** The steps before objects are found. What is lost from a scratch folder, another host computes again. */
-    void process(List<DeclaredStage> stages) {
-        Runnable steps = () -> {
-            runSteps();
-            stages.forEach(stage -> done.add(runStage(stage, chunk)));
-        };
-        run(steps, e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
+    void process(List<Stage> stages) {
+        run(() -> runOnHost(stages), e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
     }
 
     /** A stage on the whole video. Another host goes on with the part that was not stored. */
     void process(DeclaredStage stage) {
-        runSingle(stage.name(), () -> runStage(stage, chunk.ofView()));
-    }
-
-    /** The prompts of the whole video, which go on in the same way. */
-    void followPrompts() {
-        Supplier<StepStats> follow =
-                () -> anyHost(queue(Step.PROMPTS)).to("Follow the prompts").followPrompts(chunk);
-        runSingle(Step.PROMPTS.label(), follow);
+        runSingle(stage.name(), () -> {
+            ActivityStubs<ChunkActivities> host = anyHost(queue(stage.queue()));
+            return stage.name().equals(Step.PROMPTS.label())
+                    ? host.to("Follow the prompts").followPrompts(chunk)
+                    : runStage(stage, host, chunk.ofView());
+        });
     }
 
     /** Masks by SAM. */
-    void segment() {
-        Supplier<StepStats> refine = () -> anyHost(VideoActivities.class, queue(Step.CRF), chunk.config())
+    void segment(String planned) {
+        Supplier<StepStats> refine = () -> anyHost(VideoActivities.class, queue(planned), chunk.config())
                 .to(summary("Segment with SAM", chunk))
                 .refineMasks(chunk);
         runSingle(Step.CRF.label(), refine);
@@ -113,15 +108,12 @@ final class HostRun {
         run(() -> done.add(activity.get()), HostRun::isHostLost, step -> stats.accept(step.as(name)));
     }
 
-    private StepStats runStage(DeclaredStage stage, ChunkRequest frames) {
-        String queue = lastResort ? TaskQueues.ON_DEMAND : stage.queue();
-        return anyHost(queue)
-                .to(summary("Run the stage " + stage.name(), frames))
-                .runStage(stage, frames);
+    private static StepStats runStage(DeclaredStage stage, ActivityStubs<ChunkActivities> host, ChunkRequest frames) {
+        return host.to(summary("Run the stage " + stage.name(), frames)).runStage(stage, frames);
     }
 
-    private String queue(Step step) {
-        return lastResort ? TaskQueues.ON_DEMAND : chunk.config().plan().queue(step);
+    private String queue(String planned) {
+        return lastResort ? TaskQueues.ON_DEMAND : planned;
     }
 
     static String summary(String step, ChunkRequest chunk) {
@@ -154,25 +146,38 @@ final class HostRun {
         }
     }
 
-    private void runSteps() {
-        FlowDone flow = call(anyHost(queue(Step.FLOW)), "Estimate optical flow").estimateFlow(chunk);
-        done.add(flow.stats());
-        flow.tokens().ifPresent(done::add);
-        // A trained model reads no flow, so it need not follow flow to a host without a GPU.
-        ActivityStubs<ChunkActivities> host = queue(Step.FLOW).equals(TaskQueues.CPU)
-                ? anyHost(queue(Step.PREDICT))
-                : anyHost(flow.queue()).with(options -> options.setScheduleToStartTimeout(HOST_GONE));
-        List<Step> steps = chunk.config().plan().onHost();
-        for (Step step : steps.subList(1, steps.size())) {
-            StepStats made = switch (step) {
-                case FEATURES -> call(host, "Extract features").extractFeatures(chunk);
-                case NCUT -> call(host, "Compute normalised cuts").cutFrames(chunk);
-                case PREDICT -> call(host, "Run inference").predictMasks(chunk);
-                case DETECT -> call(anyHost(queue(step)), "Detect objects").detectObjects(chunk);
-                default -> throw new IllegalStateException(step + " is no step after flow on a host");
-            };
-            done.add(made);
+    private void runOnHost(List<Stage> stages) {
+        Optional<ActivityStubs<ChunkActivities>> withFlow = Optional.empty();
+        for (Stage stage : stages) {
+            String queue = queue(stage.queue());
+            if (stage.is(Step.FLOW)) {
+                FlowDone flow = call(anyHost(queue), "Estimate optical flow").estimateFlow(chunk);
+                done.add(flow.stats());
+                flow.tokens().ifPresent(done::add);
+                // Workers that poll only the CPU queue have no queue of their own.
+                if (!queue.equals(TaskQueues.CPU)) {
+                    withFlow = Optional.of(
+                            anyHost(flow.queue()).with(options -> options.setScheduleToStartTimeout(HOST_GONE)));
+                }
+            } else if (!stage.is(Step.TOKENS)) {
+                done.add(runAfterFlow(
+                        stage, stage.inputs().isEmpty() ? anyHost(queue) : withFlow.orElse(anyHost(queue))));
+            }
         }
+    }
+
+    private StepStats runAfterFlow(Stage stage, ActivityStubs<ChunkActivities> host) {
+        Optional<Step> step = stage.step();
+        if (step.isEmpty()) {
+            return runStage(DeclaredStage.of(stage), host, chunk);
+        }
+        return switch (step.get()) {
+            case FEATURES -> call(host, "Extract features").extractFeatures(chunk);
+            case NCUT -> call(host, "Compute normalised cuts").cutFrames(chunk);
+            case PREDICT -> call(host, "Run inference").predictMasks(chunk);
+            case DETECT -> call(host, "Detect objects").detectObjects(chunk);
+            default -> throw new IllegalStateException(stage.name() + " is no stage of a chunk");
+        };
     }
 
     private ChunkActivities call(ActivityStubs<ChunkActivities> host, String step) {

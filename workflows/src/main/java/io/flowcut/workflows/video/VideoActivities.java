@@ -27,8 +27,8 @@ public interface VideoActivities {
      *
      * @param chunks ascending
      * @param steps the steps of a chunk with their models, without frames
-     * @param stages what else is to be run on a missing chunk, in order
-     * @param better the settings of a method that suits the whole video better; only in the answer to the first search
+     * @param stages always empty
+     * @param better only for {@link ReleasedRun}
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ChunksMissing(
@@ -41,6 +41,10 @@ public interface VideoActivities {
             steps = List.copyOf(steps);
             better = better == null ? Optional.empty() : better;
             stages = stages == null ? List.of() : List.copyOf(stages);
+        }
+
+        public ChunksMissing(List<Integer> chunks, List<StepStats> steps) {
+            this(chunks, steps, List.of(), Optional.empty());
         }
     }
 
@@ -95,24 +99,43 @@ public interface VideoActivities {
     /** Reads the whole video once: counts, sizes, digest. Fails with BadInput when there is nothing to label. */
     VideoInfo probe(VideoSource source);
 
+    /** @param config the settings of the video, which say so where one proposer suits all of it */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Planned(VideoPlan plan, PipelineConfig config) {}
+
+    /**
+     * Decides what is done to label a video.
+     *
+     * @param video all frames, repeats too
+     */
+    Planned planVideo(ChunkRequest video);
+
     ChunksMissing findMissing(ChunkSearch search);
 
     /**
      * What was found in a whole video.
      *
      * @param shots the first frame of each shot, ascending
-     * @param promptsToFollow whether the step of the prompts has to run; it needs a GPU, and this one does not
-     * @param stages what else is still to be run on the whole video, in order
+     * @param promptsToFollow only for {@link ReleasedRun}
+     * @param stages the further stages of the whole video whose results are not stored; they may need a GPU, and this step does not
+     * @param proposers those that have work in these shots
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ObjectsFound(
             List<Integer> shots,
             StepStats stats,
             @Added boolean promptsToFollow,
-            @Added List<DeclaredStage> stages) {
+            @Added List<DeclaredStage> stages,
+            @Added List<VideoPlan.Proposer> proposers) {
         public ObjectsFound {
             shots = List.copyOf(shots);
             stages = stages == null ? List.of() : List.copyOf(stages);
+            proposers = proposers == null ? List.of() : List.copyOf(proposers);
+        }
+
+        public ObjectsFound(
+                List<Integer> shots, StepStats stats, List<DeclaredStage> stages, List<VideoPlan.Proposer> proposers) {
+            this(shots, stats, /* promptsToFollow= */ false, stages, proposers);
         }
     }
 

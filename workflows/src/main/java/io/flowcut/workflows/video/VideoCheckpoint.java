@@ -1,7 +1,11 @@
 package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.upgrade.Added;
+import io.flowcut.workflows.video.VideoActivities.Planned;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * State that VideoWorkflow carries over continue-as-new.
@@ -11,13 +15,20 @@ import java.util.List;
  *     since 1970
  * @param shots the first frame of each shot; empty until objects were found in the whole video, after which masks are
  *     refined
+ * @param planned empty until the plan is made
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoCheckpoint(
-        VideoInfo info, int nextChunk, List<StepStats> stats, long startedMillis, List<Integer> shots) {
+        VideoInfo info,
+        int nextChunk,
+        List<StepStats> stats,
+        long startedMillis,
+        List<Integer> shots,
+        @Added Optional<Planned> planned) {
     public VideoCheckpoint {
         stats = List.copyOf(stats);
         shots = List.copyOf(shots);
+        planned = planned == null ? Optional.empty() : planned;
     }
 
     /** The state of a video that was just probed. */
@@ -25,6 +36,18 @@ public record VideoCheckpoint(
         // Workers of earlier releases do not tell the time.
         List<StepStats> stats =
                 info.probeSeconds() > 0 ? List.of(StepStats.timed("probe", info.probeSeconds())) : List.of();
-        return new VideoCheckpoint(info.probedIn(0), 0, stats, startedMillis, List.of());
+        return new VideoCheckpoint(info.probedIn(0), 0, stats, startedMillis, List.of(), Optional.empty());
+    }
+
+    VideoCheckpoint with(Planned made) {
+        return new VideoCheckpoint(info, nextChunk, stats, startedMillis, shots, Optional.of(made));
+    }
+
+    VideoPlan plan() {
+        return planned.orElseThrow().plan();
+    }
+
+    PipelineConfig config() {
+        return planned.orElseThrow().config();
     }
 }

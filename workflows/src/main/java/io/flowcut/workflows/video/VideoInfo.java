@@ -64,9 +64,11 @@ public record VideoInfo(
 
     /** The same video at the place where it lies now. */
     public VideoInfo at(String uri) {
-        VideoSource moved =
-                new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts());
-        return new VideoInfo(moved, digest, frames, width, height, index, warnings, distinct, detected, 0, fixedCamera);
+        return from(new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts()));
+    }
+
+    VideoInfo from(VideoSource other) {
+        return new VideoInfo(other, digest, frames, width, height, index, warnings, distinct, detected, 0, fixedCamera);
     }
 
     public VideoInfo probedIn(double seconds) {

@@ -3,6 +3,7 @@ package io.flowcut.workflows.video;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import java.util.Optional;
 
 /**
@@ -33,6 +34,19 @@ public record VideoRequest(
     /** The settings of the job as they hold for this video, which may have prompts. */
     PipelineConfig ofVideo() {
         return config.with(video.prompts());
+    }
+
+    /** The same for workers of this version. */
+    VideoRequest ofThisVersion() {
+        return new VideoRequest(
+                video.withPlanVersion(PlanVersion.CURRENT),
+                config,
+                dataset,
+                searchAttributes,
+                resumeFrom,
+                restarts,
+                reportTo,
+                job);
     }
 
     /** The request of the next run of the workflow. */

@@ -3,6 +3,7 @@ package io.flowcut.workflows.video;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  *
  * @param shots the first frame of each shot, where shots were looked for
  * @param naming empty where tracks were not named
+ * @param plan how it was labelled; empty where a release without plans has labelled it, or has stored this result
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoResult(
@@ -24,11 +26,39 @@ public record VideoResult(
         int segmentCount,
         List<StepStats> stats,
         List<Integer> shots,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming,
+        @Added Optional<VideoPlan> plan) {
     public VideoResult {
         stats = List.copyOf(stats);
         shots = List.copyOf(shots);
         naming = naming == null ? Optional.empty() : naming;
+        plan = plan == null ? Optional.empty() : plan;
+    }
+
+    /** A result without a plan. */
+    public VideoResult(
+            VideoInfo info,
+            ArtifactRef chunks,
+            ArtifactRef tracks,
+            ArtifactRef segments,
+            int maskCount,
+            int trackCount,
+            int segmentCount,
+            List<StepStats> stats,
+            List<Integer> shots,
+            Optional<Naming> naming) {
+        this(
+                info,
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                stats,
+                shots,
+                naming,
+                Optional.empty());
     }
 
     public String videoId() {
@@ -38,18 +68,36 @@ public record VideoResult(
     /** The same of a video that lies elsewhere now. */
     public VideoResult at(String uri) {
         return new VideoResult(
-                info.at(uri), chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, shots, naming);
+                info.at(uri),
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                stats,
+                shots,
+                naming,
+                plan);
     }
 
     /** The same video with other tracks, and the segments that these make. */
     public VideoResult with(
             ArtifactRef newTracks, ArtifactRef pairs, int masks, int count, int pairCount, Optional<Naming> named) {
-        return new VideoResult(info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named);
+        return new VideoResult(info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named, plan);
     }
 
     /** The same after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
-        return new VideoResult(info, chunks, tracks, segments, maskCount, trackCount, segmentCount, all, shots, naming);
+        return new VideoResult(
+                info, chunks, tracks, segments, maskCount, trackCount, segmentCount, all, shots, naming, plan);
+    }
+
+    /** The result as it leaves its workflow: workers of any version may export and assemble it. */
+    VideoResult labelledBy(Optional<VideoPlan> followed) {
+        VideoInfo free = info.from(info.source().withPlanVersion(0));
+        return new VideoResult(
+                free, chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, shots, naming, followed);
     }
 }

@@ -5,6 +5,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.upgrade.Added;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Collections;
 import java.util.Map;
@@ -18,19 +19,32 @@ import java.util.TreeMap;
  * @param uri a folder of frames or a video file
  * @param frameList names of the frames to use, in order, as a JSON array; empty: all, sorted by name
  * @param choice empty where the settings are the defaults, so that manifests of earlier releases keep their digests
+ * @param planVersion the {@link PlanVersion} of the workers that label it, in the requests of its workflow; 0 in manifests and results
  */
 public record VideoSource(
         String videoId,
         String uri,
         Optional<ArtifactRef> frameList,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Choice> choice,
-        @Added Optional<PromptsConfig.Labels> prompts)
+        @Added Optional<PromptsConfig.Labels> prompts,
+        @Added int planVersion)
         implements Strict {
 
     public VideoSource {
+        PlanVersion.requireKnown(planVersion);
         // Earlier releases wrote none.
         choice = choice == null ? Optional.empty() : choice.filter(one -> !one.equals(Choice.DEFAULT));
         prompts = prompts == null ? Optional.empty() : prompts;
+    }
+
+    /** A video outside of its workflow. */
+    public VideoSource(
+            String videoId,
+            String uri,
+            Optional<ArtifactRef> frameList,
+            Optional<Choice> choice,
+            Optional<PromptsConfig.Labels> prompts) {
+        this(videoId, uri, frameList, choice, prompts, 0);
     }
 
     /** A video with the default settings. */
@@ -87,10 +101,14 @@ public record VideoSource(
 
     private VideoSource with(FootageConfig settings, boolean stack, boolean earlier) {
         Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks(), stack, earlier);
-        return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts);
+        return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts, planVersion);
     }
 
     public VideoSource with(PromptsConfig.Labels labels) {
-        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels));
+        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels), planVersion);
+    }
+
+    public VideoSource withPlanVersion(int version) {
+        return new VideoSource(videoId, uri, frameList, choice, prompts, version);
     }
 }

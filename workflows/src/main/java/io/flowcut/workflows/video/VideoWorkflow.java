@@ -5,6 +5,7 @@ import io.temporal.workflow.QueryMethod;
 import io.temporal.workflow.SignalMethod;
 import io.temporal.workflow.WorkflowInterface;
 import io.temporal.workflow.WorkflowMethod;
+import java.util.Optional;
 
 /**
  * Labels one video. First come the steps of its chunks that run on one host each, then the objects of the whole video, then the
@@ -20,6 +21,10 @@ public interface VideoWorkflow {
 
     @QueryMethod
     Progress progress();
+
+    /** Empty until it is made, and for a video that a release without plans has begun. */
+    @QueryMethod
+    Optional<VideoPlan> plan();
 
     /** Starts no further step until {@link #resume()}. */
     @SignalMethod

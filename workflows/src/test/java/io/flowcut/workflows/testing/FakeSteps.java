@@ -3,6 +3,8 @@ package io.flowcut.workflows.testing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -13,6 +15,7 @@ import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.ChunkActivities;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.ChunkRequest;
@@ -24,9 +27,13 @@ import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan;
+import io.flowcut.workflows.video.VideoPlan.Scope;
+import io.flowcut.workflows.video.VideoPlan.Stage;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import io.temporal.activity.Activity;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +42,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /** All activities, without pixels: keeps what it was asked to do and does what a test wants of it. */
 public final class FakeSteps implements ChunkActivities, VideoActivities, DatasetActivities {
     /** Task queue of the host that has the flow, unless a test says another. */
     public static final String HOST = TaskQueues.scratch("one");
+
+    private static final List<VideoPlan.Proposer> PROPOSERS = List.of(new VideoPlan.Proposer("fake", true, List.of()));
 
     /** Runs at the start of every activity; may wait, heartbeat or throw. */
     public interface Behaviour {
@@ -85,7 +95,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
 
     /** A video by its id. */
     public static VideoSource video(String id) {
-        return new VideoSource(id, "file:/videos/" + id, Optional.empty());
+        return new VideoSource(id, "file:/videos/" + id, Optional.empty()).withPlanVersion(PlanVersion.CURRENT);
     }
 
     /** Sets the number of frames of a video; others have 2. */
@@ -112,7 +122,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         return this;
     }
 
-    /** Finds that other settings suit every video better. */
+    /** Finds that these settings suit every video as a whole. */
     public FakeSteps preferring(PipelineConfig settings) {
         better = Optional.of(settings);
         return this;
@@ -211,15 +221,58 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     }
 
     @Override
+    public Planned planVideo(ChunkRequest video) {
+        begin("plan", video.video().source().videoId(), 0);
+        PipelineConfig config = better.orElse(video.config());
+        return new Planned(plan(config), config);
+    }
+
+    /** One proposer, with the stages that the settings lead to and those that a test has declared. */
+    private VideoPlan plan(PipelineConfig config) {
+        Plan asked = config.plan();
+        List<Stage> stages = new ArrayList<>();
+        BiConsumer<Step, Scope> add = (step, scope) -> stages.add(new Stage(
+                step.label(),
+                scope,
+                asked.queue(step),
+                step == Step.FEATURES || step == Step.NCUT ? List.of("flow") : List.of(),
+                step == Step.OBJECTS && asked.has(Plan.Proposer.MOTION) ? List.of("fake") : List.of()));
+        if (!config.fixed().forced()) {
+            add.accept(Step.FLOW, Scope.CHUNK);
+            if (asked.has(Plan.Proposer.CUTS)) {
+                List.of(Step.FEATURES, Step.NCUT).forEach(step -> add.accept(step, Scope.CHUNK));
+            } else if (asked.has(Plan.Proposer.MODEL) || asked.has(Plan.Proposer.DETECTOR)) {
+                add.accept(asked.has(Plan.Proposer.MODEL) ? Step.PREDICT : Step.DETECT, Scope.CHUNK);
+            }
+            chunkStages.forEach(
+                    own -> stages.add(new Stage(own.name(), Scope.CHUNK, own.queue(), List.of(), List.of("fake"))));
+        }
+        add.accept(Step.OBJECTS, Scope.VIDEO);
+        open(config)
+                .forEach(
+                        own -> stages.add(new Stage(own.name(), Scope.VIDEO, own.queue(), List.of(), List.of("fake"))));
+        if (!config.fixed().forced()) {
+            add.accept(Step.CRF, Scope.WINDOW);
+        }
+        add.accept(Step.MATCHING, Scope.VIDEO);
+        if (asked.namesTracks()) {
+            List.of(Step.EMBEDDINGS, Step.CLASSES).forEach(step -> add.accept(step, Scope.VIDEO));
+        }
+        return new VideoPlan(PROPOSERS, stages);
+    }
+
+    private List<DeclaredStage> open(PipelineConfig config) {
+        return config.prompts().given() ? List.of(new DeclaredStage("prompts", TaskQueues.GPU)) : videoStages;
+    }
+
+    @Override
     public ChunksMissing findMissing(ChunkSearch search) {
         begin("look-up", search.video().source().videoId(), search.first());
         return new ChunksMissing(
                 missing(search, search.refined() ? refined : moved),
-                search.config().plan().ofChunk().stream()
-                        .map(step -> new StepStats(step.label(), 0, 0, 0))
-                        .toList(),
-                chunkStages,
-                better.filter(other -> !search.refined() && search.first() == 0));
+                plan(search.config()).stages().stream()
+                        .map(stage -> StepStats.timed(stage.name(), 0))
+                        .toList());
     }
 
     private static List<Integer> missing(ChunkSearch search, Set<Integer> there) {
@@ -256,11 +309,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
 
     @Override
     public ObjectsFound findObjects(ChunkRequest video) {
-        return new ObjectsFound(
-                List.of(0),
-                chunkStep("objects", video),
-                video.config().prompts().given(),
-                videoStages);
+        return new ObjectsFound(List.of(0), chunkStep("objects", video), open(video.config()), PROPOSERS);
     }
 
     @Override
@@ -313,7 +362,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         return outcomes(request.retryOf().get()).stream()
                 .filter(outcome -> outcome.failure().isPresent() && outcome.position() >= request.first())
                 .limit(request.count())
-                .map(outcome -> new PlacedVideo(outcome.position(), video("v" + outcome.position())))
+                .map(outcome -> new PlacedVideo(
+                        outcome.position(), video("v" + outcome.position()).withPlanVersion(0)))
                 .toList();
     }
 

@@ -5,7 +5,9 @@ import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DatasetConfig;
@@ -17,37 +19,37 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.VideoRequest;
+import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.VideoWorkflow;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.activity.ActivityInterface;
+import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
+import io.temporal.common.WorkflowExecutionHistory;
 import io.temporal.common.converter.DataConverterException;
 import io.temporal.common.converter.JacksonJsonPayloadConverter;
+import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class NewerWorkerTest {
     private static final ObjectMapper JSON = JacksonJsonPayloadConverter.newDefaultObjectMapper();
-    private static final VideoRequest VIDEO = new VideoRequest(
-            FakeSteps.video("v"),
-            PipelineConfig.DEFAULT,
-            Optional.empty(),
-            false,
-            Optional.empty(),
-            0,
-            Optional.empty(),
-            Optional.empty());
+    private static final VideoRequest VIDEO = ofVersion(PlanVersion.CURRENT);
 
     private final TestWorkflowEnvironment environment = LabellingWorkers.environment();
     private final FakeSteps steps = new FakeSteps();
@@ -55,6 +57,18 @@ class NewerWorkerTest {
     @AfterEach
     void stop() {
         environment.close();
+    }
+
+    private static VideoRequest ofVersion(int version) {
+        return new VideoRequest(
+                FakeSteps.video("v").withPlanVersion(version),
+                PipelineConfig.DEFAULT,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** What Jackson throws when it reads a record with a field of a later release. */
@@ -111,6 +125,67 @@ class NewerWorkerTest {
         LabellingWorkers.start(environment, steps).video("video").labelVideo(VIDEO);
 
         assertThat(steps.calls("matching")).hasSize(26);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, PlanVersion.CURRENT - 1})
+    void aVideoOfAnOlderVersionBeginsAgainAtItsFirstStepOnThisWorker(int version) throws Exception {
+        steps.frames("v", 40).behave(call -> {
+            // Until then, older workers have taken the steps.
+            if (call.step().equals("crf") && steps.calls("probe").size() == 1) {
+                PlanVersion.requireCurrent(version);
+            }
+        });
+        LabellingWorkers workers = LabellingWorkers.start(environment, steps);
+        VideoWorkflow workflow = workers.video("video");
+
+        WorkflowExecution first = WorkflowClient.start(workflow::labelVideo, ofVersion(version));
+        VideoResult result = WorkflowStub.fromTyped(workflow).getResult(VideoResult.class);
+
+        assertThat(steps.calls("probe")).hasSize(2);
+        assertThat(result.plan()).isPresent();
+        assertThat(result.info().source().planVersion())
+                .as("any worker may export the result")
+                .isZero();
+        List<WorkflowExecutionHistory> runs = workers.runs("video", first.getRunId());
+        assertThat(runs).hasSize(2);
+        JsonNode next = JSON.readTree(runs.get(1)
+                .getEvents()
+                .get(0)
+                .getWorkflowExecutionStartedEventAttributes()
+                .getInput()
+                .getPayloads(0)
+                .getData()
+                .toByteArray());
+        assertThat(next.at("/video/planVersion").asInt()).isEqualTo(PlanVersion.CURRENT);
+        assertThat(next.get("restarts").asInt()).as("nothing was lost").isZero();
+        LabellingWorkers.replay(runs.get(0));
+    }
+
+    @Test
+    void aStepThatANewerWorkerRefusesIsOfferedAgainToThoseOfItsOwnVersion() {
+        steps.behave(call -> {
+            if (call.step().equals("flow") && steps.calls("flow").size() <= 12) {
+                throw ApplicationFailure.newNonRetryableFailure(
+                        "Unrecognized field \"planVersion\"", ErrorType.LOST_ARTIFACT.typeName(), PlanVersion.CURRENT);
+            }
+        });
+
+        LabellingWorkers.start(environment, steps).video("video").labelVideo(VIDEO);
+
+        assertThat(steps.calls("probe")).hasSize(1);
+        assertThat(steps.calls("flow")).hasSize(13);
+    }
+
+    @Test
+    void aVideoOfANewerVersionCannotBeRead() {
+        ObjectNode request = JSON.valueToTree(VIDEO);
+        request.withObject("/video").put("planVersion", PlanVersion.CURRENT + 1);
+
+        assertThatThrownBy(() -> JSON.treeToValue(request, VideoRequest.class))
+                .satisfies(refusal -> assertThat(NewerWorker.neededAfter(refusal))
+                        .contains("waits for a newer worker that knows \"planVersion " + (PlanVersion.CURRENT + 1)
+                                + "\""));
     }
 
     @Test

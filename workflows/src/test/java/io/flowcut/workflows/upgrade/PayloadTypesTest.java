@@ -60,14 +60,17 @@ public class PayloadTypesTest {
             "AssemblyActivities$SegmentSelection.read",
             "AssemblyResult$Dropped.partial",
             "AssemblyResult$Dropped.objects",
-            // A video that is labelled by motion all the same, and what run.json says of one.
-            "VideoActivities$ChunksMissing.better",
+            // What run.json says of a video.
+            "VideoResult.plan",
             "VideoActivities$MatchingResult.described",
             "VideoInfo.fixedCamera",
             "Footage.frameInterval",
             "Footage.pixelSize",
             "Footage.timeSource",
-            // Either an older worker cannot read the proposer's setting, or matching catches up on its stages.
+            // Only in the workflow of a video, which workers of other versions leave alone.
+            "VideoCheckpoint.planned",
+            "VideoActivities$ObjectsFound.proposers",
+            "VideoActivities$ChunksMissing.better",
             "VideoActivities$ChunksMissing.stages",
             "VideoActivities$ObjectsFound.stages",
             // Only set beside prompts.learn, which an older worker cannot read.

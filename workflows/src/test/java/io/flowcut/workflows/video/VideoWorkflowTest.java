@@ -151,7 +151,7 @@ class VideoWorkflowTest {
 
         assertThat(steps.calls())
                 .map(FakeSteps.Call::step)
-                .containsExactly("probe", "look-up", "objects", "background", "matching");
+                .containsExactly("probe", "plan", "objects", "background", "matching");
     }
 
     @Test
@@ -181,6 +181,7 @@ class VideoWorkflowTest {
                 .map(FakeSteps.Call::toString)
                 .containsExactly(
                         "probe v 0",
+                        "plan v 0",
                         "look-up v 0",
                         "flow v 0",
                         "flow v 16",
@@ -225,6 +226,7 @@ class VideoWorkflowTest {
                 .map(FakeSteps.Call::toString)
                 .containsExactly(
                         "probe v 0",
+                        "plan v 0",
                         "look-up v 0",
                         "flow v 0",
                         "features v 0",
@@ -328,6 +330,7 @@ class VideoWorkflowTest {
                 .map(FakeSteps.Call::toString)
                 .containsExactly(
                         "probe v 0",
+                        "plan v 0",
                         "look-up v 0",
                         "objects v 0",
                         "look-up v 0",
@@ -564,7 +567,7 @@ class VideoWorkflowTest {
         Progress paused = workflow.progress();
         environment.sleep(Duration.ofHours(1));
 
-        assertThat(steps.calls()).hasSize(5);
+        assertThat(steps.calls()).hasSize(6);
         assertThat(workflow.progress()).isEqualTo(paused);
         assertThat(paused.state()).isEqualTo("paused");
         assertThat(paused.total()).isEqualTo(12);

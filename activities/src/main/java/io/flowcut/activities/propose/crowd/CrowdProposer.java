@@ -10,10 +10,9 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.ProposalCodec;
-import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
-import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.PartWriter;
@@ -23,32 +22,38 @@ import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Proposes what the shipped instance network finds in crowds, where motion misses and merges objects. */
-public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network, Segmenter segmenter)
+public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
     private static final int VERSION = 8;
 
-    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        return MotionProposer.of(config, networks)
+    /** @param other makes the proposer whose objects it adds to */
+    public static Factory beside(Factory other) {
+        return (config, networks) -> other.of(config, networks)
                 .filter(motion -> config.plan().usesInstanceNetwork())
                 .map(motion -> new CrowdProposer(
-                        config.plan(), motion, networks.instances(), KeyFrameSegmenter.ofMasks(networks.runtime())));
+                        config, motion, networks.instances(), KeyFrameSegmenter.ofMasks(networks.runtime())));
+    }
+
+    @Override
+    public String name() {
+        return "crowd";
     }
 
     @Override
     public List<Stage> stages() {
-        return List.of(Stage.released(plan, Step.OBJECTS, (keys, chunk) -> List.of(key(keys, chunk)), this::find));
+        return List.of(
+                Stage.of(Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(key(keys, chunk)), this::find));
     }
 
     @Override
@@ -64,24 +69,12 @@ public record CrowdProposer(Plan plan, Proposer motion, InstanceNetwork network,
         return TrackingRules.KEY_FRAMES;
     }
 
-    /** Workers of 0.1.0 lack it, and no setting tells them so. */
     @Override
-    public boolean mayBeSkipped() {
-        return true;
+    public Role role() {
+        return new Role.NeedsEvidence((keys, host, progress) -> isIdle(keys, host.store()));
     }
 
-    @Override
-    public Optional<Proposer> released() {
-        return motion.released().map(released -> new CrowdProposer(plan, released, network, segmenter));
-    }
-
-    @Override
-    public boolean needsEvidence() {
-        return true;
-    }
-
-    @Override
-    public boolean isIdle(VideoKeys keys, ArtifactStore store) {
+    private boolean isIdle(VideoKeys keys, ArtifactStore store) {
         KeyFrameCodec codec = new KeyFrameCodec();
         try (ChunkedRecords records = keys.records(store, 0, chunk -> key(keys, chunk))) {
             return IntStream.range(0, keys.video().frames())

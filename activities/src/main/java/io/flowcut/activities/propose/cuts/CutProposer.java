@@ -12,7 +12,7 @@ import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.cuts.features.FeaturesStep;
 import io.flowcut.activities.propose.cuts.features.NetworkFeatures;
 import io.flowcut.activities.propose.cuts.ncut.NcutStep;
-import io.flowcut.activities.propose.motion.foreground.MovingTokens;
+import io.flowcut.activities.propose.foreground.MovingTokens;
 import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
@@ -24,6 +24,7 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -63,12 +64,19 @@ public record CutProposer(
     }
 
     @Override
+    public String name() {
+        return "cuts";
+    }
+
+    @Override
     public List<Stage> stages() {
         return List.of(
-                Stage.released(config.plan(), Step.FEATURES, (keys, chunk) -> List.of(), this::extract)
+                Stage.of(Step.FEATURES, Scope.CHUNK, config, (keys, chunk) -> List.of(), this::extract)
+                        .after(Step.FLOW, Step.TOKENS)
                         .reading(config.features())
                         .using(models),
-                Stage.released(config.plan(), Step.NCUT, (keys, chunk) -> List.of(key(keys, chunk)), this::cut)
+                Stage.of(Step.NCUT, Scope.CHUNK, config, (keys, chunk) -> List.of(key(keys, chunk)), this::cut)
+                        .after(Step.FEATURES)
                         .reading(config.ncut()));
     }
 

@@ -25,6 +25,7 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -52,9 +53,14 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     @Override
+    public String name() {
+        return "detector";
+    }
+
+    @Override
     public List<Stage> stages() {
         Stage.Results results = (keys, chunk) -> List.of(detections(keys, chunk), key(keys, chunk));
-        Stage stage = Stage.released(config.plan(), Step.DETECT, results, this::detect)
+        Stage stage = Stage.of(Step.DETECT, Scope.CHUNK, config, results, this::detect)
                 .using(model.uses());
         boolean filters = config.plan().filtersDetections();
         return List.of(filters ? stage.reading(config.detector(), config.classes()) : stage.reading(config.detector()));
@@ -66,11 +72,12 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     @Override
-    public List<String> classes(ArtifactStore store) {
-        return wanted(store).stream()
+    public Classes classes(ArtifactStore store) {
+        List<String> names = wanted(store).stream()
                 .map(ClassDefinitions.Definition::name)
                 .filter(name -> !name.equals(ClassNames.NONE))
                 .toList();
+        return new Classes(config.detector().name(), names);
     }
 
     private Optional<ArtifactRef> chosen() {
@@ -83,18 +90,14 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     private DetectionFilter filter(List<ClassDefinitions.Definition> wanted) {
-        Optional<String> unknown = DetectorClasses.unknown(wanted, model.card().names(), name());
+        Optional<String> unknown = DetectorClasses.unknown(
+                wanted, model.card().names(), config.detector().name());
         if (unknown.isPresent() && config.plan().proposers().size() == 1) {
             throw FlowCutException.config(
                     "classes.names: " + unknown.get()
                             + ". Other classes are looked for among the objects that move if SigLIP is in the model cache, or with detector.withMotion=true");
         }
         return new DetectionFilter(DetectorClasses.match(wanted, model.card().names()), minScore());
-    }
-
-    @Override
-    public String name() {
-        return config.detector().name();
     }
 
     private double minScore() {

@@ -6,7 +6,9 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.propose.api.UnexplainedChange;
 import io.flowcut.activities.propose.fixed.FixedShot.Counts;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
@@ -14,8 +16,8 @@ import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
-import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.Selection;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -23,8 +25,7 @@ import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
-import java.util.BitSet;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,9 +42,14 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     }
 
     @Override
+    public String name() {
+        return "fixed";
+    }
+
+    @Override
     public List<Stage> stages() {
         Stage.Results results = (keys, chunk) -> List.of(key(keys, chunk));
-        return List.of(Stage.of(FixedFinder.STEP, Stage.Scope.VIDEO, TaskQueues.CPU, results, this::find)
+        return List.of(Stage.of(FixedFinder.STEP, Scope.VIDEO, TaskQueues.CPU, results, this::find)
                 .reading(config.fixed()));
     }
 
@@ -54,7 +60,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
         String regions = fixed.count() > 0 ? Json.text(keys.video().source().choice()) : "";
         return StepKey.of(FixedFinder.STEP, FixedFinder.VERSION)
                 .input(keys.video().digest())
-                .input(config.plan().needsFlow() ? keys.shots().hex() + FixedCamera.VERSION : "one shot")
+                .input(keys.hasShots() ? keys.shots().hex() + FixedCamera.VERSION : "one shot")
                 .input(config.instances().movingOnly() + " " + fixed.forced() + " " + fixed.count() + " " + regions)
                 .frames(chunk);
     }
@@ -70,54 +76,34 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     }
 
     @Override
-    public Flow flow() {
-        return Flow.COARSE;
-    }
-
-    @Override
-    public boolean explainsChange() {
-        return true;
-    }
-
-    /** Older workers take a job with the default settings, and label it by motion. */
-    @Override
-    public boolean mayBeSkipped() {
-        return !config.fixed().forced();
-    }
-
-    /** Prompts need flow, so a video that has some is decided shot by shot. */
-    @Override
-    public Optional<PipelineConfig> takeOver(VideoKeys keys, Host host, StepProgress progress) {
-        boolean open = !config.fixed().forced() && !config.prompts().given();
-        boolean suits = open && new FixedCamera(keys, host, progress).suits(keys.wholeVideo());
-        return suits ? Optional.of(config.with(FixedConfig.WHOLE_VIDEO)) : Optional.empty();
-    }
-
-    @Override
-    public boolean applies(VideoKeys keys, Host host, StepProgress progress) {
-        return !new FixedCamera(keys, host, progress).chosen().isEmpty();
+    public Needs needs() {
+        return config.fixed().forced() ? Needs.NOTHING : Needs.SHOTS;
     }
 
     /** Optical flow spreads the motion of small objects over the ground around them. */
     @Override
-    public BitSet exclusiveFrames(VideoKeys keys, Host host, StepProgress progress) {
-        BitSet frames = new BitSet();
-        new FixedCamera(keys, host, progress).chosen().forEach(shot -> frames.set(shot.first(), shot.end()));
-        return frames;
+    public Role role() {
+        return config.fixed().forced()
+                ? new Role.Leads()
+                : new Role.TakesShots(
+                        (keys, host, progress) -> new FixedCamera(keys, host, progress).chosen(), this::alone);
+    }
+
+    /** Prompts need flow, so a video that has some is decided shot by shot. */
+    private Optional<PipelineConfig> alone(VideoKeys keys, Host host, StepProgress progress) {
+        boolean suits = !config.prompts().given() && new FixedCamera(keys, host, progress).suits(keys.wholeVideo());
+        return suits ? Optional.of(config.with(FixedConfig.WHOLE_VIDEO)) : Optional.empty();
     }
 
     @Override
-    public VideoInfo describe(VideoInfo video, VideoKeys keys, Host host, StepProgress progress) {
-        View view = View.of(video, host.store());
-        FixedCamera camera = new FixedCamera(keys, host, progress);
+    public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
+        VideoInfo withShots = withShots(video, new FixedCamera(keys, host, progress), host);
+        return new UnexplainedChange(host, withShots, progress).describe(tracks);
+    }
+
+    private static VideoInfo withShots(VideoInfo video, FixedCamera camera, Host host) {
         List<FrameRange> shots = camera.chosen();
-        List<FrameRange> whole = new ArrayList<>();
-        for (FrameRange shot : shots) {
-            int last = video.labelled().end();
-            int end = shot.end() < view.frames() ? view.start(shot.end()) : last;
-            whole.add(new FrameRange(view.start(shot.first()), end));
-        }
-        VideoInfo described = video.withFixedCamera(whole);
+        VideoInfo described = video.withFixedCamera(Shots.inWholeVideo(shots, video, host.store()));
         if (shots.stream().map(camera::verdict).allMatch(FixedCamera.Verdict::isSteady)) {
             return described;
         }

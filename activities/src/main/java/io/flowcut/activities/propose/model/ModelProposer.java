@@ -31,6 +31,7 @@ import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -40,7 +41,7 @@ public final class ModelProposer implements Proposer {
     /** Key frames a second, unless the settings name a rate. */
     private static final double RATE = 8;
 
-    private final Plan plan;
+    private final PipelineConfig all;
     private final PredictionConfig config;
     private final TrainedModels.Found model;
     private final InstanceModel.Summary summary;
@@ -48,11 +49,13 @@ public final class ModelProposer implements Proposer {
     private final Segmenter segmenter;
 
     private ModelProposer(PipelineConfig all, Networks networks) {
-        plan = all.plan();
+        this.all = all;
         config = all.prediction();
         model = networks.trained().find(config.model());
         summary = model.summary();
-        inKeyFrames = summary.seesSingleFrames() && (summary.finalMasks() || config.rate() > 0) && !plan.samTracks();
+        inKeyFrames = summary.seesSingleFrames()
+                && (summary.finalMasks() || config.rate() > 0)
+                && !all.plan().samTracks();
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
         if (findsIndividuals()) {
             segmenter = new FinalMasks();
@@ -70,9 +73,15 @@ public final class ModelProposer implements Proposer {
     }
 
     @Override
+    public String name() {
+        return "model";
+    }
+
+    @Override
     public List<Stage> stages() {
-        return List.of(Stage.released(plan, Step.PREDICT, (keys, chunk) -> List.of(key(keys, chunk)), this::predict)
-                .reading(config));
+        return List.of(
+                Stage.of(Step.PREDICT, Scope.CHUNK, all, (keys, chunk) -> List.of(key(keys, chunk)), this::predict)
+                        .reading(config));
     }
 
     @Override
@@ -99,16 +108,18 @@ public final class ModelProposer implements Proposer {
     }
 
     @Override
-    public Flow flow() {
+    public Needs needs() {
         if (findsIndividuals()) {
-            return Flow.NONE;
+            return Needs.SHOTS;
         }
-        return summary.seesSingleFrames() ? Flow.COARSE : Flow.FINE;
+        return summary.seesSingleFrames() ? Needs.COARSE_FLOW : Needs.FLOW;
     }
 
     @Override
-    public List<String> classes(ArtifactStore store) {
-        return summary.classes().equals(List.of(ClassNames.NONE)) ? List.of() : summary.classes();
+    public Classes classes(ArtifactStore store) {
+        return summary.classes().equals(List.of(ClassNames.NONE))
+                ? Classes.NONE
+                : new Classes(PipelineConfig.MODEL, summary.classes());
     }
 
     /** The model of a scene sees every frame, unless the settings name a rate. */

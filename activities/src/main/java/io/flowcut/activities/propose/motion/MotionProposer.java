@@ -7,43 +7,50 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.propose.api.UnexplainedChange;
 import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
 
 /** Proposes what moves by itself in a whole shot, and by default what looks like an object as well. */
-public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmenter segmenter, int version)
-        implements Proposer {
+public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmenter segmenter) implements Proposer {
     /** A mask scores its mean foreground probability. Even junk has more than 0.5 of it, so the square is closer to the IoU. */
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
     private static final int VERSION = 24;
-    /** That of 0.2.0, and of the third build of 0.1.0. */
-    private static final int RELEASED_VERSION = 20;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.plan().has(Plan.Proposer.MOTION)) {
             return Optional.empty();
         }
         Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime());
-        return Optional.of(new MotionProposer(config, networks.fusion(), crf, VERSION));
+        return Optional.of(new MotionProposer(config, networks.fusion(), crf));
+    }
+
+    @Override
+    public String name() {
+        return "motion";
     }
 
     @Override
     public List<Stage> stages() {
         return List.of(
-                Stage.released(config.plan(), Step.OBJECTS, (keys, chunk) -> List.of(key(keys, chunk)), this::find)
+                Stage.of(Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(key(keys, chunk)), this::find)
+                        .after(Step.FLOW, Step.TOKENS)
                         .reading(config.features(), config.instances()));
     }
 
@@ -52,18 +59,11 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public StepKey key(VideoKeys keys, FrameRange chunk) {
         String network =
                 config.plan().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
-        return StepKey.of(Shots.STEP, version)
+        return StepKey.of(Shots.STEP, VERSION)
                 .input(keys.tokens(keys.wholeVideo()).hex())
                 .input(network)
                 .config(config.instances().ofMotion())
                 .frames(chunk);
-    }
-
-    @Override
-    public Optional<Proposer> released() {
-        return version == RELEASED_VERSION
-                ? Optional.empty()
-                : Optional.of(new MotionProposer(config, fusion, segmenter, RELEASED_VERSION));
     }
 
     @Override
@@ -72,8 +72,8 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     }
 
     @Override
-    public boolean explainsChange() {
-        return true;
+    public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
+        return new UnexplainedChange(host, video, progress).describe(tracks);
     }
 
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {

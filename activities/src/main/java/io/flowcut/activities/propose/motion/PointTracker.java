@@ -3,7 +3,7 @@ package io.flowcut.activities.propose.motion;
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.propose.motion.foreground.MotionEvidence.Evidence;
+import io.flowcut.activities.propose.foreground.MotionEvidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -16,6 +16,7 @@ import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.prompts.ViewPrompts.Prompt;
 import io.flowcut.activities.segment.FinalMasks;
@@ -37,6 +38,7 @@ import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -77,10 +79,14 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
     }
 
     @Override
+    public String name() {
+        return "prompts";
+    }
+
+    @Override
     public List<Stage> stages() {
         String queue = sam.sam().isPresent() ? TaskQueues.GPU : TaskQueues.CPU;
-        Stage stage =
-                Stage.of(STAGE, Stage.Scope.VIDEO, queue, (keys, chunk) -> List.of(key(keys, chunk)), this::segment);
+        Stage stage = Stage.of(STAGE, Scope.VIDEO, queue, (keys, chunk) -> List.of(key(keys, chunk)), this::segment);
         return List.of(stage.reading(config.prompts()).using(sam.models()));
     }
 
@@ -106,27 +112,27 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
     }
 
     @Override
-    public Flow flow() {
-        return Flow.NONE;
+    public Needs needs() {
+        return Needs.NOTHING;
     }
 
     @Override
-    public List<String> classes(ArtifactStore store) {
-        return config.prompts().labels().stream()
+    public Classes classes(ArtifactStore store) {
+        List<String> names = config.prompts().labels().stream()
                 .flatMap(labels -> StoredPrompts.read(store, labels).classes().stream())
                 .toList();
+        return new Classes(PipelineConfig.PROMPTS, names);
     }
 
     @Override
-    public String name() {
-        return PipelineConfig.PROMPTS;
+    public Role role() {
+        return new Role.Revises(this::revision);
     }
 
-    @Override
-    public Optional<Revision> revision(VideoKeys keys, Host host, StepProgress progress) {
+    private Role.Revision revision(VideoKeys keys, Host host, StepProgress progress) {
         StepKey key = key(keys, keys.wholeVideo());
         StepProgress frames = progress.tally("frames combined");
-        return Optional.of(new Revision(key.hex() + IdentityAnchors.VERSION, (found, spill) -> {
+        return new Role.Revision(key.hex() + IdentityAnchors.VERSION, (found, spill) -> {
             if (config.prompts().labels().isEmpty()) {
                 return found;
             }
@@ -135,7 +141,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
                 int lastId = prompts.lastId();
                 return new IdentityAnchors(given, found, id -> id <= lastId).process(spill, () -> frames.finished(0));
             }
-        }));
+        });
     }
 
     private StepStats segment(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {

@@ -14,6 +14,7 @@ import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.shots.Shots;
@@ -30,6 +31,7 @@ import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -64,9 +66,15 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     }
 
     @Override
+    public String name() {
+        return "prompts";
+    }
+
+    @Override
     public List<Stage> stages() {
         return List.of(
-                Stage.released(config.plan(), Step.PROMPTS, (keys, chunk) -> List.of(key(keys, chunk)), this::follow)
+                Stage.of(Step.PROMPTS, Scope.VIDEO, config, (keys, chunk) -> List.of(key(keys, chunk)), this::follow)
+                        .after(Step.FLOW)
                         .reading(config.prompts()));
     }
 
@@ -90,18 +98,18 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     }
 
     @Override
-    public List<String> classes(ArtifactStore store) {
-        return StoredPrompts.read(store, config.prompts().labels().orElseThrow())
-                .classes();
+    public Classes classes(ArtifactStore store) {
+        StoredPrompts given =
+                StoredPrompts.read(store, config.prompts().labels().orElseThrow());
+        return new Classes(PipelineConfig.PROMPTS, given.classes());
     }
 
     @Override
-    public String name() {
-        return PipelineConfig.PROMPTS;
+    public Role role() {
+        return new Role.KeepsGivenMasks(PromptProposer::withGivenMasks);
     }
 
-    @Override
-    public List<Track> withGivenMasks(
+    private static List<Track> withGivenMasks(
             List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, StepProgress progress) {
         try (VideoPrompts prompts = new VideoPrompts(video, store, progress)) {
             return new GivenMasks(prompts, store).process(tracks, spill, progress.tally("frames combined"));

@@ -43,7 +43,8 @@ class FixedFinderTest {
                     List.of()),
             PipelineConfig.DEFAULT,
             "dis",
-            "");
+            "",
+            true);
 
     @TempDir
     Path folder;

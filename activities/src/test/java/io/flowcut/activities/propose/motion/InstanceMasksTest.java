@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.propose.motion.foreground.MotionEvidence;
-import io.flowcut.activities.propose.motion.foreground.PannedShot;
+import io.flowcut.activities.propose.foreground.MotionEvidence;
+import io.flowcut.activities.propose.foreground.PannedShot;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.workflows.config.InstancesConfig;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.propose.motion.foreground.MotionEvidence;
+import io.flowcut.activities.propose.foreground.MotionEvidence;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.workflows.config.InstancesConfig;
 import java.util.ArrayList;

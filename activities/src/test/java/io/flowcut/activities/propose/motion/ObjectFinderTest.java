@@ -16,7 +16,7 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.ProposalCodec;
-import io.flowcut.activities.propose.motion.foreground.PannedShot;
+import io.flowcut.activities.propose.foreground.PannedShot;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
@@ -60,7 +60,7 @@ class ObjectFinderTest {
         ObjectNode settings = Json.COMPACT.valueToTree(PipelineConfig.DEFAULT);
         settings.withObject("/chunk").put("frames", length);
         VideoKeys keys =
-                new VideoKeys(shot.info(), Json.COMPACT.convertValue(settings, PipelineConfig.class), "dis", "");
+                new VideoKeys(shot.info(), Json.COMPACT.convertValue(settings, PipelineConfig.class), "dis", "", true);
         List<byte[]> flow = shot.coarseFlow();
         for (FrameRange chunk : keys.chunks()) {
             write(keys.coarseFlow(chunk), chunk, flow);

@@ -3,7 +3,7 @@ package io.flowcut.activities.propose.cuts.features;
 import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.flow.FlowCodec;
-import io.flowcut.activities.propose.motion.foreground.MovingTokens;
+import io.flowcut.activities.propose.foreground.MovingTokens;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.video.VideoInfo;

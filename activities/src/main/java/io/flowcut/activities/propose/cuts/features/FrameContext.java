@@ -2,7 +2,7 @@ package io.flowcut.activities.propose.cuts.features;
 
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.propose.motion.foreground.MovingTokens;
+import io.flowcut.activities.propose.foreground.MovingTokens;
 import java.util.Optional;
 
 /**

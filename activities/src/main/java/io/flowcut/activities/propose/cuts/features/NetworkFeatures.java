@@ -12,7 +12,7 @@ import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.tokens.Distinction;
 import io.flowcut.activities.models.tokens.TokenNetwork;
-import io.flowcut.activities.propose.motion.foreground.MovingTokens;
+import io.flowcut.activities.propose.foreground.MovingTokens;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;

@@ -7,7 +7,7 @@ import io.flowcut.activities.flow.FlowCodec;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.flow.FramePairing;
-import io.flowcut.activities.propose.motion.foreground.MovingTokens;
+import io.flowcut.activities.propose.foreground.MovingTokens;
 import io.flowcut.activities.testing.FakeVideo;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;

@@ -1,0 +1,164 @@
+package io.flowcut.activities.label;
+
+import io.flowcut.activities.propose.Proposers;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Proposer.Needs;
+import io.flowcut.activities.propose.api.Role;
+import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.segment.FinalMasks;
+import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.workflows.config.FlowConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoPlan;
+import io.flowcut.workflows.video.VideoPlan.Scope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The one place that decides which stages a video gets, from what its proposers declare.
+ *
+ * @param proposers the strongest first
+ */
+public record Planner(PipelineConfig config, List<Proposer> proposers) {
+    /** The longer side of the optical flow that only finds shots and matches masks: twice that of the grid on which flow is stored. */
+    private static final int COARSE_FLOW_SIDE = 214;
+
+    /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when a model is not there */
+    public static Planner of(PipelineConfig config, Networks networks) {
+        return new Planner(config, Proposers.of(config, networks));
+    }
+
+    public VideoPlan plan() {
+        List<String> flow = hasFlow() ? List.of(Step.FLOW.label()) : List.of();
+        List<VideoPlan.Stage> stages = new ArrayList<>(List.of(shared(Step.PROBE, Scope.VIDEO, List.of())));
+        if (hasFlow()) {
+            stages.add(shared(Step.FLOW, Scope.CHUNK, List.of()));
+            stages.add(shared(Step.TOKENS, Scope.CHUNK, flow));
+        }
+        stages.addAll(declared(stage -> stage.scope() == Scope.CHUNK));
+        stages.add(objects());
+        stages.addAll(declared(stage -> stage.scope() == Scope.VIDEO && !stage.is(Step.OBJECTS)));
+
+        List<String> matched = new ArrayList<>(flow);
+        matched.add(Step.OBJECTS.label());
+        matched.addAll(lastStages(/* finalMasks= */ true));
+        List<String> unfinished = lastStages(/* finalMasks= */ false);
+        if (!unfinished.isEmpty()) {
+            stages.add(shared(Step.CRF, Scope.WINDOW, unfinished));
+            matched.add(Step.CRF.label());
+        }
+        stages.add(shared(Step.MATCHING, Scope.VIDEO, matched));
+        if (config.plan().namesTracks()) {
+            stages.add(shared(Step.EMBEDDINGS, Scope.VIDEO, List.of(Step.MATCHING.label())));
+            stages.add(shared(Step.CLASSES, Scope.VIDEO, List.of(Step.MATCHING.label(), Step.EMBEDDINGS.label())));
+        }
+        return new VideoPlan(
+                proposers.stream().map(proposer -> planned(proposer, List.of())).toList(), stages);
+    }
+
+    /** @param shots those that it has chosen, if it chooses */
+    static VideoPlan.Proposer planned(Proposer proposer, List<FrameRange> shots) {
+        return new VideoPlan.Proposer(proposer.name(), !(proposer.role() instanceof Role.TakesShots), shots);
+    }
+
+    private VideoPlan.Stage shared(Step step, Scope scope, List<String> inputs) {
+        return new VideoPlan.Stage(step.label(), scope, config.plan().queue(step), inputs, List.of());
+    }
+
+    private List<VideoPlan.Stage> declared(Predicate<Stage> wanted) {
+        return stages().stream()
+                .filter(wanted)
+                .map(stage -> {
+                    Stream<String> shots =
+                            stage.scope() == Scope.VIDEO ? Stream.of(Step.OBJECTS.label()) : Stream.empty();
+                    List<String> inputs =
+                            Stream.concat(stage.inputs().stream(), shots).toList();
+                    return new VideoPlan.Stage(
+                            stage.name(), stage.scope(), stage.queue(), inputs, owners(stage.name()));
+                })
+                .toList();
+    }
+
+    /** Every video has this stage, which finds the shots. Proposers may add their work to it. */
+    private VideoPlan.Stage objects() {
+        String name = Step.OBJECTS.label();
+        List<String> inputs = hasFlow() ? List.of(Step.FLOW.label(), Step.TOKENS.label()) : List.of();
+        return new VideoPlan.Stage(name, Scope.VIDEO, config.plan().queue(Step.OBJECTS), inputs, owners(name));
+    }
+
+    private List<String> owners(String stage) {
+        return proposers.stream()
+                .filter(proposer ->
+                        proposer.stages().stream().anyMatch(own -> own.name().equals(stage)))
+                .map(Proposer::name)
+                .toList();
+    }
+
+    /** The stages that store objects whose masks are final, or else those whose masks are still to be made. */
+    private List<String> lastStages(boolean finalMasks) {
+        return proposers.stream()
+                .filter(proposer -> (proposer.segmenter() instanceof FinalMasks) == finalMasks)
+                .map(Proposer::stages)
+                .map(stages -> stages.get(stages.size() - 1).name())
+                .distinct()
+                .toList();
+    }
+
+    /** Those of the proposers. The weakest one's come first, since a stronger one may add to its objects. */
+    List<Stage> stages() {
+        List<Stage> stages = new ArrayList<>();
+        proposers.forEach(proposer -> stages.addAll(0, proposer.stages()));
+        return stages;
+    }
+
+    boolean hasShots() {
+        return isNeeded(Needs.SHOTS);
+    }
+
+    /** A network for flow that the settings name finds the shots, even where colours would do. */
+    boolean hasFlow() {
+        return isNeeded(config.flow().byNetwork() ? Needs.SHOTS : Needs.COARSE_FLOW);
+    }
+
+    private boolean isNeeded(Needs least) {
+        return proposers.stream().anyMatch(proposer -> proposer.needs().compareTo(least) >= 0);
+    }
+
+    FlowConfig flow() {
+        FlowConfig flow = config.flow();
+        return flow.byNetwork() || isNeeded(Needs.FLOW)
+                ? flow
+                : new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), COARSE_FLOW_SIDE));
+    }
+
+    public Stream<Segmenter> segmenters() {
+        return proposers.stream().map(Proposer::segmenter);
+    }
+
+    /** The sections of the settings that a stage reads, as it gets them. */
+    public List<Record> settings(VideoPlan.Stage planned) {
+        Stream<Record> own = stages().stream()
+                .filter(stage -> stage.name().equals(planned.name()))
+                .flatMap(stage -> stage.settings().stream());
+        return Stream.concat(planned.step().stream().flatMap(this::sharedSettings), own)
+                .distinct()
+                .toList();
+    }
+
+    private Stream<? extends Record> sharedSettings(Step step) {
+        return switch (step) {
+            case PROBE -> Stream.of(config.plan().footage(config.footage()));
+            case FLOW -> Stream.of(flow());
+            case CRF -> segmenters().flatMap(segmenter -> segmenter.settings().stream());
+            case MATCHING ->
+                proposers.stream().map(proposer -> proposer.tracking().adapt(config.matching()));
+            case CLASSES -> Stream.of(config.classes());
+            default -> Stream.empty();
+        };
+    }
+}

@@ -1,0 +1,58 @@
+package io.flowcut.activities.propose.foreground;
+
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.models.fusion.FusionNetwork;
+import io.flowcut.activities.objects.BinaryMask;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * The last word on each pixel of a shot. Where something moves, the {@link FusionNetwork} has it. The network sees little of other
+ * frames, so it cannot tell a man who waits from a statue. The rules know the whole shot: what they found stays where it stands still,
+ * and a region goes that stands still and is the network's alone. Thread-safe.
+ */
+public record Fusion(FusionNetwork network) {
+    /** Speeds against the camera, in cells a frame, up to which a pixel stands still, and from which it moves. */
+    private static final float STILL = 0.1f;
+
+    private static final float MOVING = 0.2f;
+    /** What a pixel that stands still gains where it surely looks like an object. */
+    private static final float GAINED = 0.15f;
+    /** Share of a region that has to move, or be found by the rules. */
+    private static final float BACKED = 0.25f;
+
+    /** How surely each pixel of each frame is an object, from 0 to 1. */
+    public float[][] process(ShotForeground shot) {
+        // The network learned with objectness. By motion alone, and in a shot too short to be asked, the rules decide.
+        if (shot.scores().tokens().stream().allMatch(frame -> frame.objectness().length == 0)) {
+            return shot.objects();
+        }
+        Cues cues = new Cues(shot);
+        return IntStream.range(0, shot.objects().length)
+                .parallel()
+                .mapToObj(t -> decide(shot, cues, t))
+                .toArray(float[][]::new);
+    }
+
+    private float[] decide(ShotForeground shot, Cues cues, int frame) {
+        float[] objects = network.process(cues.of(frame), shot.width(), shot.height());
+        float[] found = shot.objects()[frame];
+        float[] speed = cues.speed(frame);
+        float[] objectness = cues.objectness(frame);
+        for (int i = 0; i < objects.length; i++) {
+            float still = Math.min(1, (MOVING - speed[i]) / (MOVING - STILL));
+            objects[i] = Math.max(objects[i], Math.min(still, found[i] + GAINED * Math.max(0, objectness[i])));
+        }
+        byte[] inside = BinaryMask.likely(objects, shot.width(), shot.height()).pixels();
+        int[] regions = PlaneFilter.regions(inside, shot.width(), shot.height());
+        float[] surplus = new float[1 + Arrays.stream(regions).max().orElse(0)];
+        for (int i = 0; i < regions.length; i++) {
+            boolean backed = found[i] > 0.5f || speed[i] > MOVING;
+            surplus[regions[i]] += (backed ? 1 : 0) - BACKED;
+        }
+        for (int i = 0; i < regions.length; i++) {
+            objects[i] = regions[i] > 0 && surplus[regions[i]] < 0 ? 0 : objects[i];
+        }
+        return objects;
+    }
+}

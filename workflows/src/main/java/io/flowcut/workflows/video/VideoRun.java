@@ -1,0 +1,210 @@
+package io.flowcut.workflows.video;
+
+import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.config.ChunkConfig;
+import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.video.ClassActivities.NamingRequest;
+import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
+import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
+import io.flowcut.workflows.video.VideoActivities.MatchingResult;
+import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
+import io.flowcut.workflows.video.VideoActivities.Planned;
+import io.flowcut.workflows.video.VideoPlan.Scope;
+import io.flowcut.workflows.video.VideoPlan.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Probes a video, asks for its plan, and runs that. The methods that are not private are those that {@link ReleasedRun} does in another way. */
+class VideoRun {
+    final VideoWorkflowImpl workflow;
+    final VideoRequest request;
+
+    private Optional<VideoPlan> shown = Optional.empty();
+    private @Nullable ChunkPass latest;
+    private long frames;
+
+    /** The frames that are done where no pass counts them. */
+    private long searched;
+
+    VideoRun(VideoWorkflowImpl workflow, VideoRequest request) {
+        this.workflow = workflow;
+        this.request = request;
+    }
+
+    final VideoResult label() {
+        VideoCheckpoint state = request.resumeFrom().orElseGet(() -> probe(request.ofVideo()));
+        workflow.resumeClock(state.startedMillis());
+        frames = state.info().view().frames();
+        if (state.planned().isEmpty()) {
+            state = plan(state);
+        }
+        show(state);
+
+        workflow.stage("chunks");
+        // Shots are known once the objects were found.
+        if (state.shots().isEmpty()) {
+            state = findObjects(processChunks(state));
+            show(state);
+        }
+        VideoResult video = match(makeMasks(state));
+        return name(video, state).labelledBy(currentPlan());
+    }
+
+    private VideoCheckpoint probe(PipelineConfig config) {
+        workflow.enter("probe");
+        VideoSource given = request.video();
+        FootageConfig footage = config.plan().footage(given.settings());
+        VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
+        return VideoCheckpoint.start(
+                HostRun.onCpu(config).to("Decode and check the video").probe(video), workflow.startedMillis());
+    }
+
+    VideoCheckpoint plan(VideoCheckpoint probed) {
+        PipelineConfig asked = request.ofVideo();
+        workflow.awaitRunning();
+        Planned planned = HostRun.onCpu(asked).to("Plan the work").planVideo(ChunkRequest.all(probed.info(), asked));
+        // The stride of slow motion was chosen for the proposers that the settings ask for.
+        FootageConfig footage = probed.info().source().settings();
+        boolean again = probed.info().footage().stride() != 1
+                && !planned.config().plan().footage(footage).equals(footage);
+        return (again ? probe(planned.config()) : probed).with(planned);
+    }
+
+    private VideoCheckpoint processChunks(VideoCheckpoint state) {
+        List<Stage> stages = state.plan().stages(Scope.CHUNK);
+        ChunkPass.Work onHost = (chunk, done) -> new HostRun(chunk, workflow, done).process(stages);
+        return stages.isEmpty()
+                ? state
+                : pass(state, Scope.CHUNK, length -> state.config().chunk(), onHost);
+    }
+
+    private VideoCheckpoint findObjects(VideoCheckpoint state) {
+        workflow.enter("objects");
+        ChunkRequest all = ChunkRequest.all(state.info(), state.config());
+        ObjectsFound found = HostRun.onCpu(state.config())
+                .to("Find the shots and their objects")
+                .findObjects(all);
+        List<StepStats> stats = new ArrayList<>(state.stats());
+        stats.add(found.stats());
+        VideoPlan plan = runOpenStages(state.plan(), found, new HostRun(all, workflow, stats::add));
+        Optional<Planned> planned = Optional.of(new Planned(plan, state.config()));
+        return new VideoCheckpoint(state.info(), 0, stats, state.startedMillis(), found.shots(), planned);
+    }
+
+    /** Runs the stages of the whole video whose results are not stored, and returns the plan for its shots. */
+    VideoPlan runOpenStages(VideoPlan before, ObjectsFound found, HostRun whole) {
+        VideoPlan plan = before.with(found.proposers());
+        plan.stages(Scope.VIDEO).stream()
+                .map(DeclaredStage::of)
+                .filter(found.stages()::contains)
+                .forEach(whole::process);
+        return plan;
+    }
+
+    private VideoCheckpoint makeMasks(VideoCheckpoint state) {
+        Optional<Stage> masks = state.plan().stage(Step.CRF);
+        if (masks.isEmpty()) {
+            return state;
+        }
+        workflow.stage("masks");
+        PipelineConfig config = state.config();
+        String queue = masks.get().queue();
+        if (runsSam(queue)) {
+            ChunkPass.Work bySam = (window, done) -> new HostRun(window, workflow, done).segment(queue);
+            return pass(state, Scope.WINDOW, config.plan()::windows, bySam);
+        }
+        ActivityStubs<VideoActivities> refining = HostRun.stubs(VideoActivities.class, queue, config);
+        return pass(state, Scope.WINDOW, length -> config.chunk(), (chunk, done) -> {
+            workflow.awaitRunning();
+            done.accept(refining.to(HostRun.summary("Refine masks", chunk)).refineMasks(chunk));
+        });
+    }
+
+    /** Whether the masks that are made on this queue may need SAM, and so begin again when their host is lost. */
+    boolean runsSam(String queue) {
+        return queue.equals(TaskQueues.GPU);
+    }
+
+    private VideoResult match(VideoCheckpoint state) {
+        searched = frames;
+        workflow.enter("matching");
+        MatchingResult matching = HostRun.onCpu(state.config())
+                .to("Match masks into tracks")
+                .matchMasks(ChunkRequest.all(state.info(), state.config()));
+        List<StepStats> stats = new ArrayList<>(state.stats());
+        stats.add(matching.stats());
+        return matching.of(state.info(), stats, state.shots());
+    }
+
+    private VideoResult name(VideoResult video, VideoCheckpoint state) {
+        Optional<Stage> classes = state.plan().stage(Step.CLASSES);
+        if (classes.isEmpty()) {
+            return video;
+        }
+        workflow.enter("classes");
+        PipelineConfig config = state.config();
+        // A lost worker costs only the tracks that it had not stored, so the steps are retried as usual.
+        ActivityStubs<ClassActivities> cpu =
+                HostRun.stubs(ClassActivities.class, classes.get().queue(), config);
+        Stage embeddings = state.plan().stage(Step.EMBEDDINGS).orElseThrow();
+        NamingRequest tracks = new NamingRequest(video, config);
+        int reused = video.trackCount() > 0 ? video.info().view().frames() : 0;
+        StepStats embedded = cpu.to("Look up the embeddings of the tracks").hasEmbeddings(tracks)
+                ? new StepStats(embeddings.name(), 0, reused, 0)
+                : HostRun.stubs(ClassActivities.class, embeddings.queue(), config)
+                        .to("Embed the tracks and the classes")
+                        .embedTracks(tracks);
+        workflow.awaitRunning();
+        return cpu.to("Name the tracks").nameTracks(new NamingRequest(video.after(embedded), config));
+    }
+
+    /** Takes all chunks through the stages of a scope, or continues as new when the history is full. */
+    private VideoCheckpoint pass(VideoCheckpoint from, Scope scope, IntFunction<ChunkConfig> cut, ChunkPass.Work work) {
+        VideoInfo view = view(from.info());
+        ChunkPass pass =
+                new ChunkPass(workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from));
+        latest = pass;
+        workflow.show();
+        int next = pass.run(work);
+        VideoCheckpoint state = new VideoCheckpoint(
+                from.info(), next, pass.stats(), workflow.startedMillis(), from.shots(), from.planned());
+        if (next < pass.chunks()) {
+            workflow.continueAsNew(request, request.config(), Optional.of(state));
+        }
+        return state;
+    }
+
+    /** The frames that the chunks are of. */
+    VideoInfo view(VideoInfo video) {
+        return video.view();
+    }
+
+    /** @param from the state at the start of the pass */
+    ChunksMissing lookUp(ChunkSearch search, VideoCheckpoint from) {
+        workflow.awaitRunning();
+        return HostRun.onCpu(from.config())
+                .to("Look up which of the chunks " + search.first() + " to " + (search.end() - 1) + " are stored")
+                .findMissing(search);
+    }
+
+    private void show(VideoCheckpoint state) {
+        shown = Optional.of(state.plan());
+        frames = state.info().view().frames();
+    }
+
+    /** Empty until it is made. */
+    Optional<VideoPlan> currentPlan() {
+        return shown;
+    }
+
+    final Progress progress() {
+        return latest == null ? workflow.progress(0, 0, (double) searched, searched, frames) : latest.progress();
+    }
+}
