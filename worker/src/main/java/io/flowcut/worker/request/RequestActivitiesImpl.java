@@ -130,7 +130,9 @@ final class RequestActivitiesImpl implements RequestActivities {
     @Override
     public LabelResult publishLabels(StagedLabels staged) {
         return ActivityBoundary.call(progress -> {
-            LabelJob.Labelled published = RequestedLabels.publish(staged, storage, worker);
+            // The earlier labels are replaced file by file.
+            progress.ignoreCancellation();
+            LabelJob.Labelled published = RequestedLabels.publish(staged, storage, worker, progress);
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.warnings());
             RunTracking tracking = new RunTracking(environment);
@@ -149,7 +151,7 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     /** Removes what was staged of these labels. */
     OpenedLabels cleared(OpenedLabels opened) {
-        storage.files().deleteAll(Location.of(opened.request().output()));
+        RequestedLabels.discard(opened, storage, worker);
         return opened;
     }
 

@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
@@ -79,11 +80,12 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     }
 
     /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */
-    public static LabelJob.Labelled publish(StagedLabels labels, Storage storage, FlowCutConfig config) {
+    public static LabelJob.Labelled publish(
+            StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
         OpenedLabels opened = labels.opened();
         DatasetRequest request = opened.request();
         try (RunFolder folder = RunFolder.open(opened.output(), config.storage());
-                RunFolder.Staging staging = folder.stage(storage)) {
+                RunFolder.Staging staging = folder.stage(storage, progress)) {
             staging.keep(Location.of(request.output()).name());
             JobOutput.of(opened.output()).claim(storage.files(), opened.job());
             staging.publish(labels.result());
@@ -93,6 +95,23 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
             }
             return new SummaryWriter(staging, request.name(), config.with(request.config()))
                     .write(labels.result(), Instant.ofEpochMilli(opened.startedMillis()), Instant.now());
+        }
+    }
+
+    /**
+     * Removes what was staged of some labels.
+     *
+     * @throws FolderInUse while a run of this machine works in their output folder, which may be one that publishes them
+     */
+    @SuppressWarnings("try") // The folder is open for its lock alone.
+    public static void discard(OpenedLabels opened, Storage storage, FlowCutConfig config) {
+        Location staging = Location.of(opened.request().output());
+        if (storage.files().isFolder(staging)) {
+            try (RunFolder locked = RunFolder.open(opened.output(), config.storage())) {
+                // Without this file, no later attempt takes the masks that are left for all of them.
+                storage.files().delete(staging.resolve(OutputNames.ANNOTATIONS));
+                storage.files().deleteAll(staging);
+            }
         }
     }
 }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.step.WorkProgress;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.DiskFiles;
@@ -58,6 +61,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -267,13 +271,17 @@ class PublishingFaultsTest {
     }
 
     private Runnable labelVideos() {
+        StagedLabels labels = stagedOverEarlierLabels();
+        return () -> RequestedLabels.publish(labels, storage, CONFIG, done -> {});
+    }
+
+    private StagedLabels stagedOverEarlierLabels() {
         label(videos(3, 3), out);
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
         DatasetResult result = stage(videos(2, 2), staging);
         DatasetRequest request = new DatasetRequest(
                 "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
-        StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
-        return () -> RequestedLabels.publish(labels, storage, CONFIG);
+        return new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
     }
 
     /** A project in which FlowCut's track of each video gave way to a drawn one. */
@@ -344,6 +352,38 @@ class PublishingFaultsTest {
     }
 
     @Test
+    @Tag("slow")
+    void publishingInS3ReportsProgressAndLosesNothingToACleanUpOrAStop() throws Exception {
+        S3Server server = open(new S3Server(folder.resolve("s3")));
+        storage = open(new Storage(options(server.endpoint())));
+        direct = storage.files();
+        out = Location.of("s3://" + S3Server.BUCKET + "/out");
+        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
+                .stub(DatasetActivities.class);
+        StagedLabels labels = stagedOverEarlierLabels();
+
+        // The service has given the attempt up while it copies, and a clean-up runs beside it.
+        List<String> reported = new CopyOnWriteArrayList<>();
+        StepProgress givenUp = new WorkProgress("done", 0, work -> {
+            reported.add(work.what());
+            assertThatThrownBy(() -> RequestedLabels.discard(labels.opened(), storage, CONFIG))
+                    .isInstanceOf(FolderInUse.class);
+            throw StepStoppedException.interrupted();
+        });
+        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, givenUp))
+                .isInstanceOf(StepStoppedException.class);
+
+        RequestedLabels.publish(
+                labels, storage, CONFIG, new WorkProgress("done", 0, work -> reported.add(work.what())));
+        assertThat(reported).contains("files moved", "images in the report");
+        assertThat(files().keySet())
+                .contains(OutputNames.SUMMARY)
+                .filteredOn(name -> name.contains(OutputNames.MASKS))
+                .hasSize(4);
+    }
+
+    @Test
     void labelsThatLostFilesAreCompletedOrRefusedButNeverDone() {
         storage = open(new Storage(options("")));
         direct = DiskFiles.FAST;
@@ -377,7 +417,7 @@ class PublishingFaultsTest {
         DatasetRequest request = new DatasetRequest(
                 "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
-        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG))
+        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");
         assertThat(files()).doesNotContainKey(OutputNames.SUMMARY);
     }

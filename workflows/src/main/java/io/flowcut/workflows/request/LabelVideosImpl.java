@@ -8,6 +8,8 @@ import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.TemporalFailure;
+import io.temporal.workflow.CancellationScope;
+import io.temporal.workflow.CompletablePromise;
 import io.temporal.workflow.Workflow;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,23 +18,43 @@ import org.slf4j.Logger;
 public final class LabelVideosImpl extends Labelling implements RequestWorkflows.LabelVideos {
     private static final Logger LOG = Workflow.getLogger(LabelVideosImpl.class);
 
+    /** From then on the staging folder stays: an attempt that has timed out may still copy from it. */
+    private boolean publishing;
+
     @Override
     public LabelResult labelVideos(Object request, @Nullable OpenedLabels rest) {
         return RequestWorkflows.run(() -> {
             OpenedLabels labels = rest == null
                     ? REQUESTS.to("Check the request and find its videos").openLabels(request)
                     : rest;
-            RequestActivities publisher = REQUESTS.to("Publish the labels and the report");
             try {
                 return run(
                         labels.request(),
                         left -> Workflow.continueAsNew(request, labels.with(left)),
-                        labelled -> publisher.publishLabels(new StagedLabels(labels, labelled)));
+                        labelled -> publish(new StagedLabels(labels, labelled)));
             } catch (TemporalFailure e) {
-                Workflow.newDetachedCancellationScope(() -> discard(labels)).run();
+                if (publishing) {
+                    LOG.warn("{} keeps what was staged, since publishing has begun", labels.output());
+                } else {
+                    Workflow.newDetachedCancellationScope(() -> discard(labels)).run();
+                }
                 throw e;
             }
         });
+    }
+
+    /** Publishing replaces the earlier labels, so a cancellation waits for it and its retries. */
+    private LabelResult publish(StagedLabels staged) {
+        RequestActivities publisher = REQUESTS.to("Publish the labels and the report");
+        if (Workflow.getVersion("publishes to the end", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION) {
+            return publisher.publishLabels(staged);
+        }
+        CancellationScope.throwCanceled();
+        publishing = true;
+        CompletablePromise<LabelResult> published = Workflow.newPromise();
+        Workflow.newDetachedCancellationScope(() -> published.complete(publisher.publishLabels(staged)))
+                .run();
+        return published.get();
     }
 
     private void discard(OpenedLabels labels) {

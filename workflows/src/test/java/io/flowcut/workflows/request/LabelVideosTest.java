@@ -58,6 +58,7 @@ class LabelVideosTest {
     static final class FakeRequests implements RequestActivities {
         private final List<String> calls = new CopyOnWriteArrayList<>();
         private int videos = 2;
+        private Runnable whilePublishing = () -> {};
 
         @Override
         public OpenedLabels openLabels(Object asked) {
@@ -72,6 +73,7 @@ class LabelVideosTest {
         @Override
         public LabelResult publishLabels(StagedLabels labels) {
             calls.add("publish");
+            whilePublishing.run();
             LabelResult.Counts counts = new LabelResult.Counts(
                     labels.result().videos(), 0, labels.result().frames(), 0, 0, 0);
             return new LabelResult("done", counts, List.of(), List.of(), "file:/labels/annotations.json", "");
@@ -154,6 +156,34 @@ class LabelVideosTest {
                 catchThrowableOfType(WorkflowFailedException.class, () -> stub.getResult(LabelResult.class));
         assertThat(failed).hasCauseInstanceOf(CanceledFailure.class);
         assertThat(requests.calls).last().isEqualTo("discard");
+    }
+
+    @Test
+    void whatWasStagedStaysWhenPublishingFails(TestWorkflowEnvironment environment) {
+        requests.whilePublishing = () -> {
+            throw ApplicationFailure.newNonRetryableFailure("the store is down", "Storage");
+        };
+        LabelVideos workflow = start(environment);
+        assertThat(catchThrowableOfType(WorkflowFailedException.class, () -> workflow.labelVideos(REQUEST)))
+                .hasStackTraceContaining("the store is down");
+        assertThat(requests.calls).last().isEqualTo("publish");
+    }
+
+    @Test
+    void publishingIsTriedAgainAndFinishedAfterACancellation(TestWorkflowEnvironment environment) {
+        LabelVideos workflow = start(environment);
+        WorkflowStub stub = environment.getWorkflowClient().newUntypedWorkflowStub("labels");
+        requests.whilePublishing = () -> {
+            if (Activity.getExecutionContext().getInfo().getAttempt() == 1) {
+                stub.cancel();
+                // The workflow answers a query when it has seen the cancellation.
+                stub.query("progress", Object.class);
+                throw ApplicationFailure.newFailure("the store is busy", "Storage");
+            }
+        };
+        assertThat(catchThrowableOfType(WorkflowFailedException.class, () -> workflow.labelVideos(REQUEST)))
+                .hasCauseInstanceOf(CanceledFailure.class);
+        assertThat(requests.calls).endsWith("publish", "publish");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.flowcut.activities.base.step;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.error.RetryPolicy;
@@ -22,7 +23,7 @@ public final class ActivityBoundary {
         // Temporal's test environment counts from 0.
         int attempt = Math.max(1, context.getInfo().getAttempt());
         try (ActivityHeartbeat heartbeat = new ActivityHeartbeat(context)) {
-            return work.apply(heartbeat);
+            return SignOfLife.watching(heartbeat::alive, () -> work.apply(heartbeat));
         } catch (FlowCutException e) {
             throw ErrorType.toFailure(e, attempt);
         } catch (OutOfMemoryError e) {

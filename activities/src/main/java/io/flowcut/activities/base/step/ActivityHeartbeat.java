@@ -1,6 +1,7 @@
 package io.flowcut.activities.base.step;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.video.StepStats;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.client.ActivityCanceledException;
@@ -17,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports progress as heartbeats of a Temporal activity, whose details are the finished frames, or what else the step
  * reports. Between two reports the last one is repeated in the background, so that a process that died is told from a
- * step that takes long within seconds. That ends when the step itself has given no sign of life for ten minutes, for then
- * it hangs.
+ * step that takes long within seconds. That ends when the step has neither reported nor given a {@link SignOfLife} for ten
+ * minutes, for then it hangs.
  */
 public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     private static final Duration REPEAT = Duration.ofSeconds(1);
@@ -32,7 +33,8 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     private final ActivityExecutionContext context;
     private final ScheduledFuture<?> repeats;
     private Object lastDetails;
-    private long lastNanos = System.nanoTime();
+    private volatile long lastNanos = System.nanoTime();
+    private boolean cancellable = true;
 
     public ActivityHeartbeat(ActivityExecutionContext context) {
         this.context = context;
@@ -52,6 +54,15 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
             // The step learns it from its own next report.
             log.debug("a repeated heartbeat was refused: {}", e.toString());
         }
+    }
+
+    void alive() {
+        lastNanos = System.nanoTime();
+    }
+
+    /** For a step that would do harm if it ended halfway. It still stops when another attempt takes its place. */
+    public synchronized void ignoreCancellation() {
+        cancellable = false;
     }
 
     @Override
@@ -84,12 +95,14 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
      * @throws StepStoppedException when the step shall end here
      */
     public synchronized void report(Object details) {
-        lastNanos = System.nanoTime();
+        alive();
         lastDetails = details;
         try {
             context.heartbeat(details);
         } catch (ActivityCanceledException e) {
-            throw new StepStoppedException(StepStoppedException.Reason.CANCELLED, e);
+            if (cancellable) {
+                throw new StepStoppedException(StepStoppedException.Reason.CANCELLED, e);
+            }
         } catch (ActivityWorkerShutdownException e) {
             throw new StepStoppedException(StepStoppedException.Reason.DRAINING, e);
         } catch (ActivityCompletionException e) {

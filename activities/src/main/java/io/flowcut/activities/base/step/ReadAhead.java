@@ -1,6 +1,7 @@
 package io.flowcut.activities.base.step;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.flowcut.activities.base.storage.SignOfLife;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CancellationException;
@@ -43,7 +44,7 @@ public final class ReadAhead<T> implements AutoCloseable {
         }
         while (next.size() < ahead + 1) {
             long wanted = nextPosition + stride * next.size();
-            next.addLast(reader.submit(() -> source.apply(wanted)));
+            next.addLast(reader.submit(SignOfLife.delegated(() -> source.apply(wanted))::get));
         }
         nextPosition += stride;
         try {

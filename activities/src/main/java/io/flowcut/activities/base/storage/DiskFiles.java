@@ -108,6 +108,7 @@ public final class DiskFiles implements FileSystem {
         Visitor finder = new Visitor() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                SignOfLife.give();
                 if (!isDraft(file)) {
                     found.accept(entry(file, attributes));
                 } else if (attributes.lastModifiedTime().toInstant().isBefore(oldest)) {
@@ -235,6 +236,7 @@ public final class DiskFiles implements FileSystem {
         Visitor remover = new Visitor() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                SignOfLife.give();
                 Files.deleteIfExists(file);
                 return FileVisitResult.CONTINUE;
             }
@@ -264,6 +266,7 @@ public final class DiskFiles implements FileSystem {
 
     /** Does something with a place, which the message of its failure names. */
     static void at(Location place, FailableRunnable<IOException> work) {
+        SignOfLife.give();
         try {
             work.run();
         } catch (IOException e) {
@@ -273,6 +276,7 @@ public final class DiskFiles implements FileSystem {
 
     /** The same with a result. */
     static <T> T get(Location place, FailableSupplier<T, IOException> work) {
+        SignOfLife.give();
         try {
             return work.get();
         } catch (IOException e) {
@@ -282,6 +286,7 @@ public final class DiskFiles implements FileSystem {
 
     /** The same with a file that may be gone. */
     static <T> Optional<T> ifThere(Location place, FailableSupplier<T, IOException> work) {
+        SignOfLife.give();
         try {
             return Optional.of(work.get());
         } catch (NoSuchFileException e) {

@@ -28,12 +28,14 @@ final class Parallel {
             items.forEach(item -> all.add(pool.submit(() -> action.accept(item))));
             for (Future<?> one : all) {
                 one.get();
+                SignOfLife.give();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FlowCutException.storage("storage", "interrupted", e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof FlowCutException known) {
+            // Also the request to stop, by which a report of progress ends a step.
+            if (e.getCause() instanceof RuntimeException known) {
                 throw known;
             }
             throw new IllegalStateException(e.getCause());

@@ -100,7 +100,7 @@ final class S3Connection implements AutoCloseable {
                         .retryOnException(e -> String.valueOf(e.getMessage()).startsWith("Could not parse XML"))
                         .build())
                 .apiCallAttemptTimeout(ATTEMPT)
-                .addMetricPublisher(new RetryCounter(listener));
+                .addMetricPublisher(new CallObserver(listener));
         DefaultCredentialsProvider.Builder credentials = DefaultCredentialsProvider.builder();
         if (!options.profile().isEmpty()) {
             override.defaultProfileName(options.profile());
@@ -150,9 +150,11 @@ final class S3Connection implements AutoCloseable {
         }
     }
 
-    private record RetryCounter(StorageListener listener) implements MetricPublisher {
+    /** The SDK tells it of each call that has ended, on the thread that made it. */
+    private record CallObserver(StorageListener listener) implements MetricPublisher {
         @Override
         public void publish(MetricCollection call) {
+            SignOfLife.give();
             call.metricValues(CoreMetric.RETRY_COUNT).forEach(retries -> listener.count(Quantity.RETRIES, retries));
         }
 

@@ -168,6 +168,7 @@ final class S3Files implements FileSystem {
                     if (count > 0) {
                         position += count;
                         failures = 0;
+                        SignOfLife.give();
                         connection.listener().count(Quantity.BYTES_DOWNLOADED, count);
                         return count;
                     }

@@ -96,6 +96,7 @@ public final class Sha256 {
             digest.update(buffer, 0, read);
             out.write(buffer, 0, read);
             total += read;
+            SignOfLife.give();
             progress.accept(total);
         }
         return this;

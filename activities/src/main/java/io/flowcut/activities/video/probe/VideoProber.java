@@ -3,6 +3,7 @@ package io.flowcut.activities.video.probe;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.video.VideoIndex;
@@ -97,7 +98,7 @@ public record VideoProber(Storage storage, Clock clock) {
 
     /** Like {@link #probe(VideoSource, StepProgress)} without progress. */
     public VideoInfo probe(VideoSource source) {
-        return probe(source, frames -> {});
+        return probe(source, frames -> SignOfLife.give());
     }
 
     /**
@@ -143,14 +144,14 @@ public record VideoProber(Storage storage, Clock clock) {
     public Length length(VideoSource source) {
         FileSystem.Entry entry = entry(source);
         Selection selection = new Selection(source, storage.artifacts());
-        StackProbe stack = new StackProbe(storage, entry, clock, frames -> {});
+        StackProbe stack = new StackProbe(storage, entry, clock, frames -> SignOfLife.give());
         VideoIndex index;
         if (entry.folder()) {
             index = new FolderVideos(storage, entry.location(), clock).unread(source);
         } else if (stack.applies()) {
             index = stack.probe(source, /* decodes= */ false).index();
         } else {
-            index = new FileProbe(storage, entry, selection, frames -> {})
+            index = new FileProbe(storage, entry, selection, frames -> SignOfLife.give())
                     .probe(FileProbe.Effort.COUNT)
                     .index();
         }
@@ -167,7 +168,7 @@ public record VideoProber(Storage storage, Clock clock) {
         if (entry.folder()) {
             return new FolderVideos(storage, entry.location(), clock).giving(digest, source);
         }
-        StackProbe stack = new StackProbe(storage, entry, clock, frames -> {});
+        StackProbe stack = new StackProbe(storage, entry, clock, frames -> SignOfLife.give());
         return stack.applies() ? stack.giving(digest, source).asStack() : source;
     }
 

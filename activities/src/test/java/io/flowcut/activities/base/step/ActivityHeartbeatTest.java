@@ -1,6 +1,7 @@
 package io.flowcut.activities.base.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.workflows.video.StepStats;
@@ -53,6 +54,17 @@ class ActivityHeartbeatTest {
         assertStops(new ActivityWorkerShutdownException(), StepStoppedException.Reason.DRAINING);
         assertStops(
                 new ActivityNotExistsException(new IllegalStateException()), StepStoppedException.Reason.INTERRUPTED);
+    }
+
+    @Test
+    void aStepThatIgnoresCancellationStillYieldsToAnotherAttempt() {
+        try (ActivityHeartbeat cancelled = heartbeat(new ActivityCanceledException());
+                ActivityHeartbeat replaced = heartbeat(new ActivityNotExistsException(new IllegalStateException()))) {
+            cancelled.ignoreCancellation();
+            replaced.ignoreCancellation();
+            assertThatCode(() -> cancelled.finished(4)).doesNotThrowAnyException();
+            assertThatThrownBy(() -> replaced.finished(4)).isInstanceOf(StepStoppedException.class);
+        }
     }
 
     @Test
