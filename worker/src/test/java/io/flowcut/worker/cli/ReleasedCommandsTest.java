@@ -31,10 +31,14 @@ import picocli.CommandLine.ParseResult;
 class ReleasedCommandsTest extends CommandTest {
     private static final Pattern SYNOPSIS = Pattern.compile("^Usage: .*(?:\\n {8,}.*)*");
     private static final Pattern OPTION =
-            Pattern.compile("(?m)^ {2,6}(?:(-\\w), )?(--[a-z0-9-]+)(\\[?)=?(\\S*)(.*(?:\\n {8,}.*)*)");
+            Pattern.compile("(?m)^ {2,6}(?:(-\\w|--[a-z-]+), )?(--[a-z0-9-]+)(\\[?)=?(\\S*)(.*(?:\\n {8,}.*)*)");
     private static final Pattern PARAMETER = Pattern.compile("(?m)^ {6}\\[?[A-Z]+]?(\\.{3})?(?= {2})");
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^ {2}([a-z-]+) {2,}");
     private static final Pattern CHOICE = Pattern.compile("(?:One of|:) ([\\w-]+(?:, [\\w-]+)+)(?:\\.| \\()");
+
+    /** Release efefd03e describes each preset after its name. */
+    private static final Pattern DESCRIBED =
+            Pattern.compile("(?:^|[.,;:]|or|and) ([a-z][\\w-]*)(?=: | \\(| and paper-| are )");
 
     /** What is given where the help does not name a word; the others take any text. */
     private static final Map<String, String> VALUES = Map.of(
@@ -45,7 +49,7 @@ class ReleasedCommandsTest extends CommandTest {
             "1..5", "1");
 
     static Stream<String> releases() {
-        return Stream.of("d3953f2", "a956d5a", "913ce73d", "31aa8f7f");
+        return Stream.of("d3953f2", "a956d5a", "913ce73d", "31aa8f7f", "efefd03e");
     }
 
     private Path released(String release) throws IOException {
@@ -144,12 +148,17 @@ class ReleasedCommandsTest extends CommandTest {
         if (option.group(3).equals("[")) {
             return List.of("", "1");
         }
+        String text = option.group(5).replaceAll("\\s+", " ");
         // Release 913ce73d describes one preset before it lists the others.
-        Matcher choice = CHOICE.matcher(
-                option.group(5).replaceAll("\\s+", " ").replaceFirst("best: .*?\\. (fast[^:]*):", ": best, $1."));
+        Matcher choice = CHOICE.matcher(text.replaceFirst("best: .*?\\. (fast[^:]*):", ": best, $1."));
         if (List.of("FORMAT", "PRESET").contains(label)) {
-            assertThat(choice.find()).as(option.group()).isTrue();
-            return List.of(choice.group(1).split(", "));
+            if (choice.find()) {
+                return List.of(choice.group(1).split(", "));
+            }
+            List<String> described =
+                    DESCRIBED.matcher(text).results().map(name -> name.group(1)).toList();
+            assertThat(described).as(option.group()).hasSize(4);
+            return described;
         }
         return List.of(VALUES.getOrDefault(label, label.contains(",") && !label.contains("[") ? label : "1"));
     }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.worker.service.ProgramProcess;
 import io.flowcut.worker.service.ProgramProcess.Release;
 import java.io.IOException;
@@ -28,7 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What releases wrote in /srv/flowcut is opened, continued and extended elsewhere: a video, its labels with a
- * correction in them, the dataset made of these, and a model.
+ * correction in them, the dataset made of these, and a model. Whatever lies in /srv/flowcut today does not matter, since
+ * the video beside a moved output comes first if it has the content that was labelled.
  */
 class ReleasedOutputTest extends CommandTest {
     private static final Pattern TRACK = Pattern.compile("<track .*?</track>", Pattern.DOTALL);
@@ -100,7 +103,7 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1"})
+    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1", "efefd03e, 0.1"})
     void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
         unpackRelease(release);
         var before = trainingObjects("dataset");
@@ -333,11 +336,76 @@ class ReleasedOutputTest extends CommandTest {
 
     @Test
     @Tag("slow")
-    void theDatasetOfTheLastReleaseIsTrainedOn() throws IOException {
+    void aDatasetOfReviewedPromptsIsTrainedOn() throws IOException {
         unpackRelease("31aa8f7f");
         succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
         JsonNode model = json("trained/model/model.json");
         assertThat(model.get("step").asInt()).isEqualTo(2);
         assertThat(model.get("classes")).isEqualTo(json("dataset/dataset.json").get("classes"));
+    }
+
+    @Test
+    void theTablesOfAStackBeginWithTheReleasedColumnsAndValues() throws IOException {
+        unpackRelease("efefd03e");
+        succeed("export", path("labels"), "--format", "table", "--zone", "left=0,0,50%,100%", "--out", path("today"));
+        assertThat(files("today")).containsKeys(files("tables").keySet().toArray(String[]::new));
+        for (String table : List.of("positions.csv", "tracks.csv")) {
+            assertThat(Files.readAllLines(folder.resolve("today").resolve(table)))
+                    .zipSatisfy(
+                            Files.readAllLines(folder.resolve("tables").resolve(table)),
+                            (row, released) -> assertThat(row + ",").startsWith(released + ","));
+        }
+    }
+
+    @Test
+    void anApprovedStackIsExportedCorrectedAndLabelledAgain() throws IOException {
+        unpackRelease("efefd03e");
+        List<String> approved = checked(json("labels/annotations.json"));
+        succeed("export", path("labels"), "--format", "yolo", "--out", path("yolo"));
+        assertThat(files("yolo/images")).hasSize(24);
+        succeed("review", path("labels"), "--out", path("review"));
+
+        succeed("export", path("labels"), "--format", "cvat", "--out", path("tracks.zip"));
+        try (var zip = FileSystems.newFileSystem(folder.resolve("tracks.zip"))) {
+            String xml = Files.readString(zip.getPath("annotations.xml"));
+            Files.writeString(folder.resolve("deleted.xml"), TRACK.matcher(xml).replaceFirst(""));
+        }
+        succeed("import", path("deleted.xml"), "--into", path("labels"));
+        assertThat(checked(json("labels/annotations.json"))).containsExactly(approved.get(1));
+
+        succeed("label", path("cells.tif"), "--count", "2", "--out", path("labels"));
+        assertThat(json("labels/annotations.json").get("annotations")).hasSize(1);
+        assertThat(checked(json("labels/annotations.json"))).containsExactly(approved.get(1));
+    }
+
+    @Test
+    @Tag("slow")
+    void theModelOfASceneFindsItsCellsAndIsTrainedFurtherOnTheDataset() throws IOException {
+        unpackRelease("efefd03e");
+        succeed("predict", path("cells.tif"), "--model", path("model"), "--out", path("predicted"));
+        assertThat(json("predicted/annotations.json").get("annotations")).hasSize(2);
+        for (String frame : List.of("00000.png", "00023.png")) {
+            Map<Integer, Rle> found = PalettePng.read(folder.resolve("predicted/masks/cells/" + frame))
+                    .objects();
+            assertThat(PalettePng.read(folder.resolve("labels/masks/cells/" + frame))
+                            .objects()
+                            .values())
+                    .hasSize(2)
+                    .allSatisfy(cell -> assertThat(found.values()).anyMatch(mask -> mask.iou(cell) > 0.7));
+        }
+
+        succeed(
+                "train",
+                "--preset",
+                "scene",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("trained"),
+                "--set",
+                "network.weights=" + path("model"),
+                "--set",
+                "training.steps=2");
+        assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
     }
 }
