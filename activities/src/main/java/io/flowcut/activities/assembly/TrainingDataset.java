@@ -9,11 +9,15 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.video.input.FolderListing;
+import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -65,6 +69,7 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
             store.copy(selection.segments(), copies.resolve(selection.segments().sha256()));
             dropped = dropped.plus(selection.dropped());
             warnings.addAll(selection.warnings());
+            replacedVideos(Location.of(selection.labels())).ifPresent(warnings::add);
         }
         List<DatasetVideo> videos = DatasetVideos.of(index, request.config());
         if (videos.isEmpty()) {
@@ -111,6 +116,27 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
                 .filter(line -> !line.isEmpty())
                 .toList();
         return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), dropped, warnings, read);
+    }
+
+    /** The assembly reads no frame, so without this warning only the training would notice them. */
+    private Optional<String> replacedVideos(Location folder) {
+        // An annotated dataset may be a single file.
+        Optional<LabelRun> run = labels.isFolder(folder) ? LabelRun.find(labels, folder) : Optional.empty();
+        if (run.isEmpty()) {
+            return Optional.empty();
+        }
+        MovedVideos places = LabelRun.places(labels, folder);
+        List<String> replaced = run.get().videos().stream()
+                .filter(video -> places.findsAnother(video.uri(), video.digest()))
+                .map(video ->
+                        Location.of(places.find(video.uri(), video.digest())).toString())
+                .distinct()
+                .toList();
+        return replaced.isEmpty()
+                ? Optional.empty()
+                : Optional.of(FolderListing.some(replaced, 3)
+                        + ": not the video that was labelled, so training will refuse it;" + " put that one beside "
+                        + folder + ", and assemble again");
     }
 
     private List<IndexedVideo> readIndex(ArtifactRef ref) {

@@ -40,6 +40,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Copies share a file; parts of one video have one each, and see each other's as {@link SharedCorrections} says. Not thread-safe.
  */
 public final class CheckedTracks {
-    private static final String ENDING = ".json";
+    static final String ENDING = ".json";
     private static final int DIGEST_DIGITS = 8;
 
     private final FileSystem files;
@@ -113,7 +114,7 @@ public final class CheckedTracks {
     }
 
     /** The name of a file of corrections without its ending; empty for other files. */
-    private static Optional<String> name(FileSystem.Entry entry) {
+    static Optional<String> name(FileSystem.Entry entry) {
         // macOS puts a file of its own beside each, with "._" before the name.
         return Optional.of(entry.location().name())
                 .filter(file -> file.endsWith(ENDING) && !file.equals(ClassList.FILE) && !file.startsWith("."))
@@ -142,21 +143,6 @@ public final class CheckedTracks {
                 own.forEach(video -> consumer.accept(video, file.corrections()));
             }
         }));
-    }
-
-    /** Copies the corrections of an output folder to another one, without the masks that nobody has vouched for. */
-    public static void copyTaught(FileSystem files, Location from, Location to) {
-        files.list(from.resolve(OutputNames.CHECKED), entry -> {
-            Location file = entry.location();
-            Location copy = to.resolve(OutputNames.CHECKED).resolve(file.name());
-            if (name(entry).isPresent()) {
-                Optional<CorrectionFile> all = CorrectionFile.read(files, file);
-                all.ifPresent(
-                        one -> new CorrectionFile(one.video(), one.corrections().taught()).write(files, copy));
-            } else if (!entry.folder() && !copy.name().startsWith(".")) {
-                files.copy(file, copy);
-            }
-        });
     }
 
     private static Location folder(String output) {
@@ -189,7 +175,11 @@ public final class CheckedTracks {
     /** The names of a video's file: its id, or a longer one where the file of another video has that. */
     private static List<String> names(VideoInfo video) {
         String id = video.source().videoId();
-        return List.of(id, id + "." + video.digest().substring(0, DIGEST_DIGITS));
+        return List.of(id, longerName(id, video.digest()));
+    }
+
+    static String longerName(String name, String digest) {
+        return name + "." + StringUtils.left(digest, DIGEST_DIGITS);
     }
 
     private Optional<String> named(VideoInfo video) {

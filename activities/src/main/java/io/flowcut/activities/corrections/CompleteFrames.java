@@ -61,7 +61,7 @@ public final class CompleteFrames {
     /** Ascending, and no two touch. */
     public List<FrameRange> of(VideoInfo video) {
         LabelledFrames labelled = video.labelled();
-        List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video), List.of());
+        List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video, store), List.of());
         return FrameRanges.within(all, labelled.first(), labelled.end());
     }
 
@@ -70,7 +70,7 @@ public final class CompleteFrames {
         if (frames.equals(of(video))) {
             return;
         }
-        String name = name(video);
+        String name = name(video, store);
         FrameRange own =
                 new FrameRange(video.labelled().first(), video.labelled().end());
         List<FrameRange> all =
@@ -80,7 +80,7 @@ public final class CompleteFrames {
         byFile.put(name, all);
     }
 
-    private String name(VideoInfo video) {
+    static String name(VideoInfo video, ArtifactStore store) {
         Coverage seen = Coverage.of(video, store);
         LabelledFrames frames = seen.frames();
         boolean every = frames.count() == frames.end() - frames.first();

@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.video.input.MovedVideos;
+import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +155,17 @@ public record LabelRun(
         return videos.stream().collect(Collectors.toMap(SourceVideo::videoId, video -> video));
     }
 
+    /** Finds the videos of an output folder where they lie now. */
+    public static MovedVideos places(FileSystem files, Location folder) {
+        Optional<Instant> written = folder.path()
+                .flatMap(path -> RunManifest.beside(files, folder)
+                        .filter(run -> Location.of(run.output())
+                                .path()
+                                .equals(Optional.of(path.toAbsolutePath().normalize())))
+                        .map(run -> Instant.parse(run.finished())));
+        return new MovedVideos(folder, written);
+    }
+
     /** Like {@link #read}, with the videos where they were labelled; empty where the folder has no run.json of a labelling run. */
     public static Optional<LabelRun> find(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.SUMMARY);
@@ -173,9 +185,9 @@ public record LabelRun(
     public static LabelRun read(LabelFiles files, String folder) {
         try (InputStream in = files.open(folder, OutputNames.SUMMARY)) {
             LabelRun run = MAPPER.readValue(in, LabelRun.class);
-            MovedVideos moved = new MovedVideos(files.files(), Location.of(folder));
+            MovedVideos moved = places(files.files(), Location.of(folder));
             List<SourceVideo> videos = run.videos.stream()
-                    .map(video -> video.at(moved.find(video.uri())))
+                    .map(video -> video.at(moved.find(video.uri(), video.digest())))
                     .toList();
             return new LabelRun(run.labelledBy, run.digests, run.config, videos, run.estimate);
         } catch (IOException e) {

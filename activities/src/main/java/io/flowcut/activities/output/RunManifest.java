@@ -3,8 +3,10 @@ package io.flowcut.activities.output;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
@@ -59,6 +61,12 @@ public record RunManifest(String output, String name, String finished, String di
     /** What the last run into an output folder refers to; empty when the store has no such run. */
     public static Optional<RunManifest> find(ArtifactStore store, String output) {
         return store.kept(id(output)).flatMap(content -> read(id(output), content));
+    }
+
+    /** What published labels say of the run that they are of: in the store another run may take its place. */
+    public static Optional<RunManifest> beside(FileSystem files, Location folder) {
+        Location file = folder.resolve(OutputNames.RUN);
+        return files.read(file).flatMap(content -> read(file.toString(), content));
     }
 
     /** What the last runs into all output folders refer to. */

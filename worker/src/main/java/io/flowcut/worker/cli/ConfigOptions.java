@@ -5,6 +5,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.Preset;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,14 @@ final class ConfigOptions {
 
     /** @param more assignments that win over those of the command line */
     FlowCutConfig load(Map<String, String> environment, List<String> more) {
-        return sources.load(environment, preset == null ? Map.of() : preset.settings(), more);
+        return load(environment, Map.of(), more);
+    }
+
+    /** @param base settings that take the place of the defaults */
+    FlowCutConfig load(Map<String, String> environment, Map<String, Object> base, List<String> more) {
+        Map<String, Object> first = new HashMap<>(base);
+        first.putAll(preset == null ? Map.of() : preset.settings());
+        return sources.load(environment, first, more);
     }
 
     static Preset preset(String name) {

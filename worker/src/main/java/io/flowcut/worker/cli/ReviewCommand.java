@@ -35,7 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -134,10 +134,10 @@ final class ReviewCommand extends BaseCommand {
         Optional<PublicUrl> proxy = publicUrl.map(PublicUrl::parse);
         require(proxy.isEmpty() || port != 0, "--public-url needs the --port that the proxy forwards to");
         FlowCutConfig settings = config.load(environment());
-        Supplier<FlowCutConfig> learning =
-                () -> config.load(environment(), List.of("prompts.learn=true", "prompts.path="));
+        Function<Map<String, Object>, FlowCutConfig> learning =
+                base -> config.load(environment(), base, List.of("prompts.learn=true", "prompts.path="));
         if (isGiven("--out")) {
-            openVideos(learning.get());
+            openVideos(learning.apply(Map.of()));
         }
         Optional<Estimate> estimate;
         try (ReviewServer server = ReviewServer.start(

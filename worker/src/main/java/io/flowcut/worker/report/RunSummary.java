@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param framesPerSecond labelled frames over {@code seconds}; frames of reused steps count too
  * @param classes what named the tracks, and how many each class has; null where they were not named
  * @param prompts what was read of each file or folder of given labels
+ * @param promptsPath the setting {@code prompts.path} as an absolute path
  * @param estimate from the verdicts on a random sample in a review; null without any
  * @param steps what each step did over all videos, in the order of the pipeline, and last {@code other}, the rest of {@code seconds}
  * @param gpu what it took of the workers that poll the GPU queue
@@ -55,6 +56,8 @@ public record RunSummary(
         @Nullable ClassCounts classes,
 
         @JsonInclude(Include.NON_EMPTY) @Nullable List<LabelSummary> prompts,
+
+        @JsonInclude(Include.NON_EMPTY) @Nullable String promptsPath,
 
         @Nullable Estimate estimate,
         Digests digests,

@@ -14,6 +14,7 @@ import io.flowcut.worker.run.LabelComparison;
 import io.flowcut.worker.run.LearningInputs;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
+import io.flowcut.worker.run.RunSettings;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.AssembleResult;
@@ -38,14 +39,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Divides the request of a self-training among its stages, and does what lies between them. */
 record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTrainActivities {
-    /** The sections that hold for the model's labels as well. The others say how objects are found or named, which the model has learned. */
-    private static final Set<String> INHERITED = Set.of("footage", "chunk", "dataset", "crf", "matching", "prediction");
-
     /** The same for every run, so that the next one clears what a killed one has staged. */
     private static final String STAGING = "self-training";
 
@@ -166,8 +163,8 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     private static PipelineConfig prediction(PipelineConfig first, Location root) {
         Map<String, Object> settings = labelling(first);
         settings.keySet()
-                .removeIf(key -> !INHERITED.contains(key.substring(0, key.indexOf('.')))
-                        && !(first.prompts().learn() && key.startsWith("prompts.")));
+                .removeIf(key ->
+                        !RunSettings.holdsForAModel(key) && !(first.prompts().learn() && key.startsWith("prompts.")));
         Location model = root.resolve(SelfTrainStage.TRAIN.folder()).resolve("model");
         settings.put("prediction.model", model.toString());
         return ConfigLoader.ofRequest(settings, PipelineConfig.DEFAULT).pipeline();

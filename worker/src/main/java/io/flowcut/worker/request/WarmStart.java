@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
@@ -32,7 +33,7 @@ record WarmStart(FileSystem files, Location root) {
             return request;
         }
         Location earlier = Location.of(request.output());
-        Location start = root.resolve("start");
+        Location start = root.resolve(OutputNames.WARM_START);
         if (files.read(earlier.resolve(SUMMARY))
                 .filter(summary -> isEarlierRound(summary, dataset))
                 .isPresent()) {

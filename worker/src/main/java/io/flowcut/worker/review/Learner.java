@@ -5,14 +5,16 @@ import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.LearningJob;
+import io.flowcut.worker.run.RunSettings;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.workflows.Markdown;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +32,8 @@ public final class Learner extends BackgroundTask implements Job.Listener {
     private volatile StopSignal stop = new StopSignal();
     private volatile Status status = IDLE;
 
-    /** @param settings with {@code prompts.learn}; they are loaded for each round */
-    public record Setup(Supplier<FlowCutConfig> settings, Pipeline pipeline) {}
+    /** @param settings is given those that the labels were made with, and loads the review's own over them, with {@code prompts.learn} */
+    public record Setup(Function<Map<String, Object>, FlowCutConfig> settings, Pipeline pipeline) {}
 
     enum State {
         IDLE,
@@ -94,7 +96,8 @@ public final class Learner extends BackgroundTask implements Job.Listener {
                     ? Optional.empty()
                     : job.run(
                             LearningJob.again(out, labels.start().name()),
-                            setup.settings().get(),
+                            setup.settings()
+                                    .apply(RunSettings.toLearnAgain(labels.storage.files(), labels.output.root())),
                             out);
             publisher.refresh();
             return learned.map(one -> done(one.summary())).orElse(IDLE);

@@ -237,7 +237,8 @@ public final class CorrectedOutput {
                 replacing.accept(() -> staging.publish(masks, result));
                 double seconds = start.summary().path("seconds").asDouble();
                 Instant ended = start.started().plusMillis(Math.round(1000 * seconds));
-                SummaryWriter summary = new SummaryWriter(staging, start.name(), settings, labelledBy);
+                String prompts = start.summary().path("promptsPath").asText();
+                SummaryWriter summary = new SummaryWriter(staging, start.name(), settings, labelledBy, prompts);
                 if (report == Report.WRITTEN) {
                     summary.write(result, start.started(), ended);
                 } else {

@@ -53,8 +53,7 @@ final class EarlierLabels {
         store = outputs.storage().artifacts();
         root = outputs.folder().root();
         this.checked = checked;
-        Optional<RunManifest> run = new StoredLabels(files, store)
-                .beside(root)
+        Optional<RunManifest> run = RunManifest.beside(files, root)
                 .filter(one -> one.references().size() == 2 && outputs.hasPublished(one.digest()));
         if (run.isEmpty()) {
             return;

@@ -3,11 +3,13 @@ package io.flowcut.worker.run;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.CorrectionFolder;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
@@ -21,38 +23,52 @@ import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
  * Finds what a model is to learn from, and what it is to label. It learns from the prompts, from the corrections of an output folder that is named in their
  * place, and always from those of its own output folder. These are applied to the prompts in a folder of its own, which is then assembled like any labels.
+ * A further round keeps the videos of that folder that were only learned from.
  */
 public final class LearningInputs {
+    /** Release 0.3.0 left the absolute path of the prompts here, under the relative one that its run.json has. */
+    private static final String PROMPTS_PLACE = OutputNames.OWN + "/prompts-place.json";
+
     private final RequestedLabels labels;
     private final FlowCutConfig worker;
     private final Storage storage;
     private final FileSystem files;
     private final LabelRequest asked;
     private final Location output;
-
-    /** The videos that are not among the inputs, and are only learned from. */
-    private final List<VideoSource> onlyTaught = new ArrayList<>();
+    private final Location given;
 
     /**
      * @param given the labels to learn from
      * @param all the videos that the model is to label, with their prompts
      */
     public record Found(OpenedLabels given, OpenedLabels all) {}
+
+    /**
+     * @param own the videos of the inputs, with their prompts
+     * @param further those of the output folder that is learned from which are not among them
+     * @param digests by their URIs, of the videos that this folder has
+     */
+    private record Videos(List<VideoSource> own, List<VideoSource> further, Map<String, String> digests) {
+        Optional<String> digest(VideoSource video) {
+            return Optional.ofNullable(digests.get(video.uri()));
+        }
+    }
 
     /** @param labels their output folder as their only input stands for the videos that were labelled into it */
     public LearningInputs(RequestedLabels labels, FlowCutConfig worker) {
@@ -62,6 +78,7 @@ public final class LearningInputs {
         storage = labels.preparation().storage();
         files = storage.files();
         output = RunFolder.root(asked.output());
+        given = output.resolve(OutputNames.GIVEN);
     }
 
     public Found open(PipelineConfig settings) {
@@ -77,37 +94,80 @@ public final class LearningInputs {
             throw badInput(output, "is the output folder; to learn from other labels, name the videos");
         }
         Optional<Location> other = source.filter(folder -> !folder.equals(output));
-        Map<String, SourceVideo> corrected = corrected(output);
-        Map<String, SourceVideo> others = other.map(this::corrected).orElse(Map.of());
-
-        List<VideoSource> videos = again ? labelledBefore() : find(config, others);
-        List<VideoSource> own = videos.subList(0, videos.size() - onlyTaught.size());
-        Set<String> ids = corrected.values().stream().map(SourceVideo::videoId).collect(Collectors.toSet());
-        List<VideoSource> taught = videos.stream()
-                .filter(video -> video.prompts().isPresent()
-                        || others.containsKey(video.uri())
-                        || corrected.containsKey(video.uri())
-                        || ids.contains(video.videoId()))
-                .toList();
+        List<VideoInfo> kept = source.equals(Optional.of(output)) ? onlyTaughtBefore() : List.of();
+        Set<String> othersCorrected = other.stream()
+                .flatMap(folder -> corrected(folder).stream())
+                .map(SourceVideo::digest)
+                .collect(Collectors.toSet());
+        Videos videos = again
+                ? new Videos(labelledBefore(), List.of(), Map.of())
+                : find(config, earlier(source, kept), othersCorrected);
+        List<VideoSource> taught = taught(videos, othersCorrected, kept);
         if (taught.isEmpty()) {
             throw badInput(
                     source.orElse(output),
                     "has no corrections of these videos to learn from; mark some objects with flowcut review --serve");
         }
 
-        Location given = output.resolve(OutputNames.GIVEN);
-        files.deleteAll(given.resolve(OutputNames.CHECKED));
+        List<CorrectionFolder> corrections = new ArrayList<>();
+        if (!kept.isEmpty()) {
+            corrections.add(new CorrectionFolder(files, given).only(kept, storage.artifacts()));
+        }
         if (other.isPresent()) {
-            CheckedTracks.copyTaught(files, other.get(), given);
-            if (own.stream().anyMatch(video -> others.containsKey(video.uri()))) {
-                adoptCorrections(other.get());
+            CorrectionFolder others = new CorrectionFolder(files, other.get());
+            corrections.add(others);
+            Set<String> labelledAgain = videos.own().stream()
+                    .flatMap(video -> videos.digest(video).stream())
+                    .filter(othersCorrected::contains)
+                    .collect(Collectors.toSet());
+            if (!labelledAgain.isEmpty()) {
+                others.adoptInto(output, labelledAgain);
             }
         }
-        CheckedTracks.copyTaught(files, output, given);
+        corrections.add(new CorrectionFolder(files, output));
+        CorrectionFolder.teach(files, corrections, given);
         Optional<String> name = asked.name().map(all -> all + "-given");
         LabelRequest request = new LabelRequest(asked.inputs(), given.uri(), Map.of(), name, /* replace= */ true);
         RequestedLabels first = new RequestedLabels(request, labels.run(), labels.preparation());
-        return new Found(first.openFound(taught, config), labels.openFound(own, config));
+        return new Found(first.openFound(taught, config), labels.openFound(videos.own(), config));
+    }
+
+    /** The videos that have prompts or corrections. */
+    private List<VideoSource> taught(Videos videos, Set<String> othersCorrected, List<VideoInfo> kept) {
+        Set<String> uris = new HashSet<>();
+        Set<String> ids = new HashSet<>();
+        for (SourceVideo video : corrected(output)) {
+            uris.add(video.uri());
+            ids.add(video.videoId());
+        }
+        kept.forEach(video -> uris.add(video.source().uri()));
+        List<VideoSource> all = new ArrayList<>(videos.own());
+        all.addAll(videos.further());
+        Set<String> present = all.stream().map(VideoSource::uri).collect(Collectors.toSet());
+        Set<String> taken = all.stream().map(VideoSource::videoId).collect(Collectors.toCollection(HashSet::new));
+        for (VideoInfo video : kept) {
+            VideoSource before = video.source();
+            if (!present.contains(before.uri())) {
+                String id = freeId(before.videoId(), video.digest(), taken);
+                all.add(new VideoSource(id, before.uri(), before.frameList(), before.choice(), before.prompts()));
+            }
+        }
+        return all.stream()
+                .filter(video -> video.prompts().isPresent()
+                        || videos.digest(video)
+                                .filter(othersCorrected::contains)
+                                .isPresent()
+                        || uris.contains(video.uri())
+                        || ids.contains(video.videoId()))
+                .toList();
+    }
+
+    private static String freeId(String id, String digest, Set<String> taken) {
+        String free = id;
+        while (!taken.add(free)) {
+            free += "-" + digest.substring(0, 8);
+        }
+        return free;
     }
 
     private boolean isOutput(Location folder) {
@@ -129,16 +189,39 @@ public final class LearningInputs {
         PromptsConfig earlier =
                 ConfigLoader.ofRun(summary.path("config")).pipeline().prompts();
         boolean partial = earlier.addMissing() || settings.prompts().addMissing();
-        // A relative path is one of the directory in which the output was labelled.
-        String path = files.stat(folder.resolve(Preparation.PROMPTS_PLACE))
-                // A later job may have written the file, and failed.
-                .filter(file -> file.modified().isBefore(endOf(summary)))
-                .flatMap(file -> CorrectedOutput.read(files, file.location(), JsonNode.class))
-                .map(places -> places.path(earlier.path()).textValue())
-                .filter(place -> files.stat(Location.of(place)).isPresent())
-                .orElse(earlier.path());
+        String path = placeOfPrompts(folder, summary, earlier.path());
         Map<String, Object> changed = Map.of("path", path, "learn", true, "addMissing", partial);
         return Settings.with(settings, Map.of("prompts", Settings.with(earlier, changed)));
+    }
+
+    /** @param path as it was given; a relative one is of the directory in which the output was labelled */
+    private String placeOfPrompts(Location folder, JsonNode summary, String path) {
+        if (path.isEmpty()) {
+            return path;
+        }
+        String recorded = summary.path("promptsPath").textValue();
+        if (recorded != null) {
+            return exists(recorded) || !exists(path) ? recorded : path;
+        }
+        Location file = folder.resolve(PROMPTS_PLACE);
+        Optional<String> left = CorrectedOutput.read(files, file, JsonNode.class)
+                .map(places -> places.path(path).textValue())
+                .filter(this::exists);
+        if (left.isEmpty() || files.stat(file).orElseThrow().modified().isBefore(endOf(summary))) {
+            return left.orElse(path);
+        }
+        // The folder was copied, or a later job has written the file and failed.
+        if (exists(path)) {
+            return path;
+        }
+        labels.preparation()
+                .notes()
+                .accept(path + " is not here; taking " + left.get() + ", which the last job into " + folder + " read");
+        return left.get();
+    }
+
+    private boolean exists(String place) {
+        return files.stat(Location.of(place)).isPresent();
     }
 
     /** Rounded up, since run.json has the start in whole seconds. */
@@ -147,60 +230,93 @@ public final class LearningInputs {
         return started.plusSeconds(summary.path("seconds").asLong() + 2);
     }
 
-    /** The videos of an output folder that have corrections, by the URIs at which they lie now. */
-    private Map<String, SourceVideo> corrected(Location folder) {
-        Map<String, SourceVideo> corrected = new TreeMap<>();
-        if (isOutput(folder)) {
-            List<SourceVideo> videos =
-                    LabelRun.read(new LabelFiles(files), folder.uri()).videos();
-            CheckedTracks.forEach(files, folder, videos, (video, corrections) -> corrected.put(video.uri(), video));
-        }
+    /** The videos of an output folder, where they lie now. */
+    private List<SourceVideo> videosOf(Location folder) {
+        return isOutput(folder)
+                ? LabelRun.read(new LabelFiles(files), folder.uri()).videos()
+                : List.of();
+    }
+
+    /** Those of them that have corrections. */
+    private Set<SourceVideo> corrected(Location folder) {
+        Set<SourceVideo> corrected = new HashSet<>();
+        CheckedTracks.forEach(files, folder, videosOf(folder), (video, corrections) -> corrected.add(video));
         return corrected;
     }
 
+    private List<VideoInfo> labelledInto(Location folder) {
+        CorrectedOutput.Start start = new CorrectedOutput(worker, folder.toString(), storage).start();
+        return Streams.stream(new Outcomes(storage.artifacts()).labelled(start.found()))
+                .map(VideoResult::info)
+                .toList();
+    }
+
     private List<VideoSource> labelledBefore() {
-        CorrectedOutput.Start start = new CorrectedOutput(worker, asked.output(), storage).start();
-        List<VideoSource> videos = new ArrayList<>();
-        for (VideoResult video : new Outcomes(storage.artifacts()).labelled(start.found())) {
-            videos.add(video.info().source());
+        return labelledInto(output).stream().map(VideoInfo::source).toList();
+    }
+
+    /** The videos that the output's model has learned from and not labelled. Their corrections and prompts are kept, so they need no other output. */
+    private List<VideoInfo> onlyTaughtBefore() {
+        JsonNode summary = CorrectedOutput.summary(files, output, JsonNode.class);
+        if (!summary.at("/config/prompts/learn").asBoolean() || !isOutput(given)) {
+            return List.of();
+        }
+        Set<String> own = videosOf(output).stream().map(SourceVideo::digest).collect(Collectors.toSet());
+        List<VideoInfo> kept = labelledInto(given).stream()
+                .filter(video -> !own.contains(video.digest()))
+                .toList();
+        for (VideoInfo video : kept) {
+            if (!exists(video.source().uri())) {
+                String remedy = "put it back, or remove " + given + " to learn from this output's videos alone";
+                throw badInput(
+                        Location.of(video.source().uri()),
+                        "the model has learned from this video, which is gone; " + remedy);
+            }
+        }
+        return kept;
+    }
+
+    /** The videos of the output folder that is learned from, with those that its model has only learned from. */
+    private List<SourceVideo> earlier(Optional<Location> source, List<VideoInfo> kept) {
+        List<SourceVideo> videos = new ArrayList<>(source.map(this::videosOf).orElse(List.of()));
+        if (!kept.isEmpty()) {
+            Set<String> digests = kept.stream().map(VideoInfo::digest).collect(Collectors.toSet());
+            videosOf(given).stream()
+                    .filter(video -> digests.contains(video.digest()))
+                    .forEach(videos::add);
         }
         return videos;
     }
 
-    /** The videos of the inputs with their prompts, and after them those that are only learned from. */
-    private List<VideoSource> find(PipelineConfig config, Map<String, SourceVideo> others) {
+    /**
+     * Finds the videos of the inputs. The prompts of an output belong to its own videos, so an input that only has the name of one gets none.
+     *
+     * @param corrected the digests of those of the earlier videos that have corrections
+     */
+    private Videos find(PipelineConfig config, List<SourceVideo> ofSource, Set<String> corrected) {
         KnownVideos known = new StoredLabels(storage).videos(output);
-        Preparation.Found found = labels.preparation().find(asked.inputs(), config, known, inputs -> {
-            Set<String> uris = inputs.stream().map(VideoSource::uri).collect(Collectors.toSet());
-            Set<String> ids = inputs.stream().map(VideoSource::videoId).collect(Collectors.toSet());
-            for (SourceVideo video : others.values()) {
-                if (!uris.contains(video.uri())) {
-                    String suffix =
-                            ids.contains(video.videoId()) ? "-" + video.digest().substring(0, 8) : "";
-                    onlyTaught.add(new VideoSource(video.videoId() + suffix, video.uri(), Optional.empty()));
-                }
+        Preparation.Inputs inputs = labels.preparation().resolve(asked.inputs(), config, known);
+        List<SourceVideo> earlier = ofSource.stream()
+                .filter(video -> config.prompts().given() || corrected.contains(video.digest()))
+                .toList();
+        Namesakes namesakes = new Namesakes(storage, inputs.videos(), earlier);
+
+        List<VideoSource> all = new ArrayList<>(inputs.videos());
+        Map<String, String> digests = new HashMap<>(namesakes.digests());
+        Set<String> listed = new HashSet<>(digests.values());
+        Set<String> taken = all.stream().map(VideoSource::videoId).collect(Collectors.toCollection(HashSet::new));
+        for (SourceVideo video : earlier) {
+            if ((corrected.contains(video.digest()) || exists(video.uri())) && listed.add(video.digest())) {
+                all.add(new VideoSource(freeId(video.videoId(), video.digest(), taken), video.uri(), Optional.empty()));
+                digests.put(video.uri(), video.digest());
             }
-            return onlyTaught;
-        });
+        }
+        Map<String, String> prompts = new HashMap<>(inputs.prompts());
+        namesakes.inputs().forEach(video -> prompts.putIfAbsent(video.videoId(), ""));
+        Preparation.Found found = labels.preparation().withPrompts(new Preparation.Inputs(all, prompts), config);
         known.write(files, output);
         found.keepSummaries(files, output);
-        return found.videos();
-    }
-
-    /** The output gets the corrections of another one, but not in place of what a person has corrected in it. */
-    private void adoptCorrections(Location source) {
-        files.list(source.resolve(OutputNames.CHECKED), entry -> {
-            if (entry.folder() || entry.location().name().startsWith(".")) {
-                return;
-            }
-            String name = OutputNames.CHECKED + "/" + entry.location().name();
-            Location adopted = output.resolve(OutputNames.ADOPTED).resolve(name);
-            Optional<byte[]> present = files.read(output.resolve(name));
-            if (present.isEmpty()
-                    || Arrays.equals(present.get(), files.read(adopted).orElse(new byte[0]))) {
-                files.copy(entry.location(), output.resolve(name));
-                files.copy(entry.location(), adopted);
-            }
-        });
+        int own = inputs.videos().size();
+        return new Videos(found.videos().subList(0, own), found.videos().subList(own, all.size()), digests);
     }
 }

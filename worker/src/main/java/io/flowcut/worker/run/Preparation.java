@@ -23,13 +23,10 @@ import io.flowcut.workflows.upgrade.AddedFields;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /**
  * Turns inputs into the request of a labelling. Its manifest, prompts and classes go to the store.
@@ -41,9 +38,6 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     /** A list may give each of its videos other prompts. */
     private static final int NOTED = 10;
 
-    /** In an output folder: the absolute path of its prompts, under the relative one that run.json has. */
-    static final String PROMPTS_PLACE = OutputNames.OWN + "/prompts-place.json";
-
     /**
      * The request for the inputs of a job. The output folder remembers the ids of their videos.
      *
@@ -53,20 +47,11 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     DatasetRequest request(LabelJob job, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known = new StoredLabels(storage).videos(folder);
-        Found found = find(job.inputs(), config, known, videos -> List.of());
+        Found found = withPrompts(resolve(job.inputs(), config, known), config);
         DatasetRequest request = request(job.name(), found.videos(), config, output);
         check.accept(request);
         known.write(storage.files(), folder);
         found.keepSummaries(storage.files(), folder);
-        String prompts = config.prompts().path();
-        if (!prompts.isEmpty() && !prompts.equals(Submissions.absolute(prompts))) {
-            byte[] place = Json.bytes(Map.of(prompts, Submissions.absolute(prompts)));
-            Location file = folder.resolve(PROMPTS_PLACE);
-            // The time of the file tells which runs it holds for.
-            if (!Arrays.equals(place, storage.files().read(file).orElse(null))) {
-                storage.files().write(file, out -> out.write(place));
-            }
-        }
         return request;
     }
 
@@ -77,7 +62,15 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
             videos.forEach(video -> sink.write(Json.line(video)));
             boolean newer = AddedFields.inUse(videos);
             return new DatasetRequest(
-                    name, sink.commit(), videos.size(), withClasses, output, attributes, Optional.empty(), newer);
+                    name,
+                    sink.commit(),
+                    videos.size(),
+                    withClasses,
+                    output,
+                    attributes,
+                    Optional.empty(),
+                    newer,
+                    promptsPath(config));
         }
     }
 
@@ -95,20 +88,29 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
         }
     }
 
-    /** @param further is given the videos of the inputs, and names others that prompts may be for; they come last */
-    Found find(
-            List<String> inputs, PipelineConfig config, KnownVideos known, UnaryOperator<List<VideoSource>> further) {
+    /** Empty without prompts. */
+    static String promptsPath(PipelineConfig config) {
+        String path = config.prompts().path();
+        return path.isEmpty() ? "" : Submissions.absolute(path);
+    }
+
+    /** @param prompts the path of the prompts of single videos, by their ids, in place of {@code prompts.path}; an empty one gives a video none */
+    record Inputs(List<VideoSource> videos, Map<String, String> prompts) {}
+
+    Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
         InputResolver resolver = new InputResolver(storage, config.footage());
         StepProgress counted = progress.counting("videos found", 0);
-        List<VideoSource> videos = new ArrayList<>(resolver.resolve(inputs, known, counted::finished));
-        videos.addAll(further.apply(videos));
-        if (!config.prompts().given() && resolver.prompts().isEmpty()) {
-            return new Found(videos, List.of());
+        return new Inputs(resolver.resolve(inputs, known, counted::finished), resolver.prompts());
+    }
+
+    Found withPrompts(Inputs inputs, PipelineConfig config) {
+        if (!config.prompts().given() && inputs.prompts().isEmpty()) {
+            return new Found(inputs.videos(), List.of());
         }
         ClassesConfig classes = config.classes();
         List<Definition> wanted = classes.byText() ? ClassFile.of(storage.files(), classes.names()) : List.of();
         PromptReader reader = new PromptReader(storage, config, wanted, progress);
-        Found found = new Found(reader.process(videos, resolver.prompts()), reader.summaries());
+        Found found = new Found(reader.process(inputs.videos(), inputs.prompts()), reader.summaries());
         found.prompts().stream().limit(NOTED).map(LabelSummary::line).forEach(notes);
         int more = found.prompts().size() - NOTED;
         if (more > 0) {

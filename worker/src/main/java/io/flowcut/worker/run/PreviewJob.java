@@ -49,7 +49,8 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         Preparation preparation = job.preparation();
         FileSystem files = job.storage().files();
         Location output = job.staging().folder().root();
-        Preparation.Found found = preparation.find(whole.inputs(), config, new KnownVideos(), videos -> List.of());
+        Preparation.Found found =
+                preparation.withPrompts(preparation.resolve(whole.inputs(), config, new KnownVideos()), config);
         found.keepSummaries(files, output);
         List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);

@@ -93,7 +93,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
                 // Only the worker inside flowcut self-train gets a request without a shared store.
                 storage.files().write(folder.root().resolve(OutputNames.STORE_ABOVE), out -> {});
             }
-            return new SummaryWriter(staging, request.name(), config.with(request.config()))
+            return new SummaryWriter(staging, request, config)
                     .write(labels.result(), Instant.ofEpochMilli(opened.startedMillis()), Instant.now());
         }
     }

@@ -52,7 +52,7 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
                     staging.copyFrom(written.uri());
                     staging.publish(result);
                 }
-                return new SummaryWriter(staging, request.name(), config.with(request.config()))
+                return new SummaryWriter(staging, request, config)
                         .write(result, job.getStartTime(), job.getCloseTime());
             }
         }

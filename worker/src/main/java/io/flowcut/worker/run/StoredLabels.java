@@ -5,13 +5,12 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.input.KnownVideos;
-import io.flowcut.activities.video.input.MovedVideos;
+import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -40,10 +39,10 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
      * @return empty when the store has no such run, or several that cannot be told apart
      */
     Optional<ArtifactRef> find(Location folder, JsonNode summary) {
-        return beside(folder)
+        return RunManifest.beside(files, folder)
                 .filter(run -> wrote(run, summary))
                 .or(() -> inStore(folder, run -> wrote(run, summary)))
-                .map(run -> present(run.references().get(0), new MovedVideos(files, folder)));
+                .map(run -> present(run.references().get(0), LabelRun.places(files, folder)));
     }
 
     /** The ids that a folder remembers, or else those that the last run into it gave; a submitted job may have left no run.json. */
@@ -66,12 +65,6 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
     /** The labelled videos of a run, before any correction. */
     Iterable<VideoResult> found(RunManifest run) {
         return new Outcomes(store).labelled(run.references().get(0));
-    }
-
-    /** What published labels say of the run that they are of: in the store another run may take its place. */
-    Optional<RunManifest> beside(Location folder) {
-        Location file = folder.resolve(OutputNames.RUN);
-        return files.read(file).flatMap(content -> RunManifest.read(file.toString(), content));
     }
 
     /** The last run into a folder if that is the wanted one, or else the only wanted one of all. */
@@ -125,7 +118,7 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
     private ArtifactRef present(ArtifactRef recorded, MovedVideos places) {
         return new Outcomes(store).replace(recorded, video -> {
             String before = video.info().source().uri();
-            String now = places.find(before);
+            String now = places.find(before, video.info().digest());
             return now.equals(before) ? Optional.empty() : Optional.of(video.at(now));
         });
     }

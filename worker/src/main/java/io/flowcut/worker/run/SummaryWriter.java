@@ -38,6 +38,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Provenance;
+import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -64,6 +65,7 @@ final class SummaryWriter {
     private final String name;
     private final FlowCutConfig config;
     private final String labelledBy;
+    private final String promptsPath;
     private final RunFolder.Staging outputs;
     private final Storage storage;
     private final Location folder;
@@ -74,6 +76,21 @@ final class SummaryWriter {
     }
 
     SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy) {
+        this(outputs, name, config, labelledBy, Preparation.promptsPath(config.pipeline()));
+    }
+
+    /** For a job that may have been started in another directory. */
+    SummaryWriter(RunFolder.Staging outputs, DatasetRequest request, FlowCutConfig worker) {
+        this(
+                outputs,
+                request.name(),
+                worker.with(request.config()),
+                request.config().labelledBy(),
+                request.promptsPath());
+    }
+
+    SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy, String promptsPath) {
+        this.promptsPath = promptsPath;
         this.name = name;
         this.config = config;
         this.labelledBy = labelledBy;
@@ -151,6 +168,7 @@ final class SummaryWriter {
                 counts,
                 result.classes().orElse(null),
                 prompted ? prompts() : null,
+                promptsPath,
                 estimate(result).orElse(null),
                 digests(result, labelled),
                 models(result.stats()),

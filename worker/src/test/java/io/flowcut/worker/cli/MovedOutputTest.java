@@ -2,78 +2,85 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.video.probe.MovedVideos;
+import io.flowcut.worker.config.FlowCutConfig;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
-import java.util.Map;
-import java.util.regex.Pattern;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** An output folder that was renamed, copied or unpacked elsewhere is gone on with there. */
+/** An output was moved with its video, and another video of the same name lies at the old path. */
 class MovedOutputTest extends CommandTest {
-    private static final Pattern TRACK = Pattern.compile("<track .*?</track>", Pattern.DOTALL);
+    private static final String VIDEO = "labels/frames/seed5-00000";
 
-    private void generate(String to, int seed) {
+    private void generate(String frames) {
         succeed(
                 "generate",
                 "--clips",
                 "1",
                 "--seed",
-                "" + seed,
+                "5",
                 "--frames",
-                "6",
-                "--objects",
-                "2",
+                frames,
                 "--size",
-                "96x64",
-                "--name",
-                "clips",
+                "64x64",
                 "--out",
-                path(to));
-    }
-
-    /** Imports the labels of a folder without their first track. */
-    private void deleteTrack(String labels) throws IOException {
-        succeed("export", path(labels), "--format", "cvat", "--out", path("tracks.zip"));
-        try (var zip = FileSystems.newFileSystem(folder.resolve("tracks.zip"))) {
-            String xml = Files.readString(zip.getPath("annotations.xml"));
-            Files.writeString(folder.resolve("tracks.xml"), TRACK.matcher(xml).replaceFirst(""));
-        }
-        succeed("import", path("tracks.xml"), "--into", path(labels));
-        assertThat(out.toString()).endsWith(": 0 tracks corrected, 0 added, 1 deleted\n");
-    }
-
-    private void move(String from, String to) throws IOException {
-        Files.createDirectories(folder.resolve(to).getParent());
-        Files.move(folder.resolve(from), folder.resolve(to));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"renamed", "other/disk/labels", "Übung 1"})
-    void correctionsAreTakenWhereTheFolderLiesNow(String place) throws IOException {
-        generate("labels", 5);
-        move("labels", place);
-        deleteTrack(place);
-        succeed("review", path(place), "--out", path("review"));
-        succeed("dataset", "assemble", path(place), "--out", path("dataset"), "--set", "assembly.minScore=0");
-        // The clips lie in the folder and went with it.
-        assertThat(Files.readString(folder.resolve("dataset/videos.jsonl")))
-                .contains(folder.resolve(place).toUri().getRawPath());
-        // Once more, from what was just corrected there.
-        move(place, "again");
-        deleteTrack("again");
+                path("old/labels"));
     }
 
     @Test
-    void aFolderThatTakesThePlaceOfAnotherKeepsItsOwnLabels() throws IOException {
-        environment = Map.of("FLOWCUT_STORAGE_URI", path("store"));
-        generate("a", 5);
-        generate("b", 6);
-        move("a", "old");
-        move("b", "a");
-        deleteTrack("a");
-        deleteTrack("old");
+    void everyCommandTakesTheVideoThatWasLabelled() throws IOException {
+        generate("3");
+        succeed("dataset", "assemble", path("old/labels"), "--out", path("old/dataset"));
+        Files.move(folder.resolve("old"), folder.resolve("new"));
+        generate("4");
+
+        succeed("export", path("new/labels"), "--format", "yolo", "--out", path("yolo"));
+        succeed("dataset", "assemble", path("new/labels"), "--out", path("next"));
+        assertThat(json("next/videos.jsonl").get("uri").asText()).contains(path("new/" + VIDEO));
+        assertThat(out + "" + err).doesNotContain("not the video");
+        try (Storage storage = new Storage(FlowCutConfig.DEFAULT.storage().options(path("store")));
+                AssembledDataset dataset = AssembledDataset.open(path("new/dataset"), storage)) {
+            assertThat(dataset.videos().get("seed5-00000").uri()).contains(path("new/" + VIDEO));
+        }
+
+        // Without the right video, the other one is not taken in silence.
+        Files.move(folder.resolve("new/" + VIDEO), folder.resolve("elsewhere"));
+        succeed("dataset", "assemble", path("new/labels"), "--out", path("next"));
+        assertThat(out + "" + err).contains(path("old/" + VIDEO) + ": not the video that was labelled");
+        Files.move(folder.resolve("elsewhere"), folder.resolve("new/" + VIDEO));
+
+        Files.writeString(folder.resolve("task.xml"), """
+            <annotations><meta><task><name>seed5-00000</name><size>3</size></task></meta>
+            <track label="object"><box frame="0" xtl="1" ytl="1" xbr="9" ybr="9"/></track></annotations>""");
+        succeed("import", path("task.xml"), "--into", path("new/labels"));
+        assertThat(json("new/labels/run.json").at("/videos/0/uri").asText()).contains(path("new/" + VIDEO));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"31aa8f7f, clip.mp4", "efefd03e, cells.tif"})
+    void theContentOfAFileDecidesAmongAllPlaces(String release, String name) throws IOException {
+        Path right = TestData.unpackRelease(release, folder.resolve("new")).resolve(name);
+        String digest = json("new/labels/run.json").at("/videos/0/digest").asText();
+        byte[] other = Files.readAllBytes(right);
+        other[other.length / 2] ^= 1;
+        Path old = Files.write(Files.createDirectory(folder.resolve("old")).resolve(name), other);
+        Files.writeString(folder.resolve("new/labels").resolve(name), "no video");
+        MovedVideos places = new MovedVideos(Location.of(folder.resolve("new/labels")), Optional.empty());
+        String recorded = Location.of(old).uri();
+
+        assertThat(places.find(recorded, digest)).isEqualTo(Location.of(right).uri());
+
+        Files.delete(old);
+        Files.move(right, old);
+        assertThat(places.find(recorded, digest)).isEqualTo(recorded);
+        assertThat(places.findsAnother(recorded, digest)).isFalse();
     }
 }

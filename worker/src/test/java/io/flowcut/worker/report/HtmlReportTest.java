@@ -144,6 +144,7 @@ class HtmlReportTest {
                 null,
                 null,
                 null,
+                null,
                 new RunSummary.Digests(digest, digest, digest, digest),
                 List.of(),
                 List.of(new RunSummary.Step("flow", 40, 0, 3.5), new RunSummary.Step("crf", 30, 10, 7.5)),

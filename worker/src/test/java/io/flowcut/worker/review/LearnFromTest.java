@@ -200,11 +200,31 @@ class LearnFromTest {
             review.edit(new Edit.Delete(), "a", 2);
         }
 
-        assertThat(learn("videos/b", path("out"), path("seen"), TOKEN)).contains("labelled 1 video");
+        assertThat(learn("videos/b", path("out"), path("seen"), TOKEN, "--set=matching.minTrackFrames=2"))
+                .contains("labelled 1 video");
         JsonNode taught = json("out/learned/dataset/videos.jsonl");
         assertThat(taught.get("video_id").asText()).isEqualTo("a");
         assertThat(taught.get("negatives")).hasSize(4);
         assertThat(folder.resolve("out/checked")).doesNotExist();
+
+        // The page's Learn is given neither the other output nor a setting, and does not need that output any more.
+        Files.move(folder.resolve("seen"), folder.resolve("away"));
+        Files.delete(folder.resolve("out/learned/dataset/videos.jsonl"));
+        try (Reviewed review = new Reviewed(path("out"), "storage.scratch=" + path("scratch"), "training.seed=3")) {
+            Reviewed.json(review.post("learn", new Review.Learn(true)));
+            Reviewed.await(
+                    "the round",
+                    () -> !review.state().at("/learning/state").asText().equals("RUNNING"));
+            assertThat(review.state().at("/learning/text").asText()).startsWith("The model has labelled 1 video");
+        }
+        assertThat(json("out/learned/dataset/videos.jsonl")).isEqualTo(taught);
+        assertThat(json("out/run.json").at("/config/matching/minTrackFrames").asInt())
+                .isEqualTo(2);
+        JsonNode training = json("out/learned/training/config.json");
+        assertThat(List.of("/loop/steps", "/network/width", "/loop/seed"))
+                .map(key -> training.at(key).asInt())
+                .containsExactly(2, 32, 3);
+        Files.move(folder.resolve("away"), folder.resolve("seen"));
 
         learn("videos", path("out"), path("seen"), TOKEN);
         assertThat(masks("out", "a", 4).get(1)).isEqualTo(masks("seen", "a", 4).get(1));

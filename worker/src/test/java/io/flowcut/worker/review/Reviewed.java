@@ -10,6 +10,7 @@ import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
@@ -62,8 +63,9 @@ final class Reviewed implements AutoCloseable {
         ConfigLoader loader = new ConfigLoader(Map.of());
         List<String> learning = Stream.concat(settings.stream(), Stream.of("prompts.learn=true"))
                 .toList();
-        Learner.Setup setup =
-                new Learner.Setup(() -> loader.load(Optional.empty(), learning), new StandardPipeline(Map.of()));
+        Learner.Setup setup = new Learner.Setup(
+                base -> loader.load(base, Optional.empty(), learning),
+                new RequestPipeline(new StandardPipeline(Map.of()), Map.of()));
         return ReviewServer.start(loader.load(Optional.empty(), settings), out, "127.0.0.1", port, proxy, setup);
     }
 

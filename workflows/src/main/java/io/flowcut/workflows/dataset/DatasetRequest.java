@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param resumeFrom state of an earlier run of the same workflow; empty at first
  * @param newerVideos whether the manifest or the recorded outcomes have added fields. A worker of 913ce73d would fail the job when it
  *     reads them from the store; it cannot read a request that says so, and leaves the job to a newer one.
+ * @param promptsPath {@code prompts.path} as an absolute path, for run.json; the job's id has it as it was given
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record DatasetRequest(
@@ -27,27 +28,51 @@ public record DatasetRequest(
         String output,
         boolean searchAttributes,
         Optional<DatasetCheckpoint> resumeFrom,
-        @Added boolean newerVideos) {
+        @Added boolean newerVideos,
+        @Added String promptsPath) {
     public DatasetRequest {
+        promptsPath = promptsPath == null ? "" : promptsPath;
         if (videos < 0) {
             throw new IllegalArgumentException("videos must not be negative: " + videos);
         }
     }
 
+    /** Without prompts. */
+    public DatasetRequest(
+            String name,
+            ArtifactRef manifest,
+            int videos,
+            PipelineConfig config,
+            String output,
+            boolean searchAttributes,
+            Optional<DatasetCheckpoint> resumeFrom,
+            boolean newerVideos) {
+        this(name, manifest, videos, config, output, searchAttributes, resumeFrom, newerVideos, "");
+    }
+
     /** The same request under another name, or for another folder. */
     public DatasetRequest to(String otherName, String otherOutput) {
         return new DatasetRequest(
-                otherName, manifest, videos, config, otherOutput, searchAttributes, resumeFrom, newerVideos);
+                otherName,
+                manifest,
+                videos,
+                config,
+                otherOutput,
+                searchAttributes,
+                resumeFrom,
+                newerVideos,
+                promptsPath);
     }
 
     /** The same request for other videos or settings. */
     public DatasetRequest of(ArtifactRef otherManifest, int count, PipelineConfig settings) {
         return new DatasetRequest(
-                name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos);
+                name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos, promptsPath);
     }
 
     public DatasetRequest resumingFrom(DatasetCheckpoint state, boolean newerOutcomes) {
         boolean newer = newerVideos || newerOutcomes;
-        return new DatasetRequest(name, manifest, videos, config, output, searchAttributes, Optional.of(state), newer);
+        return new DatasetRequest(
+                name, manifest, videos, config, output, searchAttributes, Optional.of(state), newer, promptsPath);
     }
 }

@@ -20,6 +20,9 @@ public final class OutputNames {
     /** The dataset and the training of a model that was learned from a few frames. */
     public static final String LEARNED = "learned";
 
+    /** In that folder: the weights of the round before, which the training started from. */
+    public static final String WARM_START = "start";
+
     /** The program's own folder. */
     public static final String OWN = ".flowcut";
 

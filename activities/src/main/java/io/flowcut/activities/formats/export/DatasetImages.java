@@ -114,10 +114,8 @@ public final class DatasetImages {
     }
 
     private Map<String, VideoResult> readResults() {
-        Location file = folder.resolve(OutputNames.RUN);
         try {
-            Optional<RunManifest> run =
-                    storage.files().read(file).flatMap(json -> RunManifest.read(file.toString(), json));
+            Optional<RunManifest> run = RunManifest.beside(storage.files(), folder);
             Outcomes outcomes = new Outcomes(storage.artifacts());
             return run.map(one -> outcomes.byId(one.references().get(0))).orElse(Map.of());
         } catch (FlowCutException e) {

@@ -14,7 +14,7 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.video.input.MovedVideos;
+import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,14 +92,14 @@ public final class AssembledDataset implements AutoCloseable {
     }
 
     private Map<String, DatasetVideo> readVideos(Path file) {
-        MovedVideos places = new MovedVideos(files, folder);
+        MovedVideos places = new MovedVideos(folder, Optional.empty());
         Map<String, DatasetVideo> videos = new LinkedHashMap<>();
         int number = 0;
         try (var lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 number++;
                 DatasetVideo video = Json.COMPACT.readValue(line, DatasetVideo.class);
-                videos.put(video.name(), video.at(places.find(video.uri())));
+                videos.put(video.name(), video.at(places.find(video.uri(), video.digest())));
             }
         } catch (IOException e) {
             throw badInput(file + ":" + Math.max(1, number), "not a video of a dataset: " + cause(e));

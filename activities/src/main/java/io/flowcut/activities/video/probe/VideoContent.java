@@ -1,0 +1,78 @@
+package io.flowcut.activities.video.probe;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.video.EarlierReading;
+import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoSource;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Tells whether a file or a folder of frames is the video that was labelled under a digest. It reads all bytes, and decodes few frames. */
+public final class VideoContent {
+    /** A command reads run.json several times, and a review again and again. */
+    private static final Cache<Question, Boolean> ANSWERS =
+            Caffeine.newBuilder().maximumSize(100_000).build();
+
+    private record Question(FileSystem.Entry video, String digest) {}
+
+    private VideoContent() {}
+
+    /** Which of some digests is that of a video. What is missing, or is no video, has none. */
+    public static Optional<String> among(Storage storage, String uri, Set<String> digests) {
+        Location place = Location.of(uri);
+        VideoProber prober = new VideoProber(storage);
+        VideoSource start = new VideoSource("video", uri, Optional.empty()).with(FootageConfig.DEFAULT.between(0, 2));
+        Map<VideoSource, VideoInfo> probed = new HashMap<>();
+        Predicate<String> fits = digest -> {
+            VideoInfo now = probed.computeIfAbsent(prober.asLabelled(start, digest), prober::probe);
+            return EarlierReading.of(now, digest, now.width(), now.height(), storage.artifacts())
+                    .isPresent();
+        };
+        try {
+            // The digest of most video files, and of a single image, is that of the bytes.
+            return Optional.of(place)
+                    .filter(storage.files()::isFile)
+                    .map(file -> Sha256.of(storage.files(), file, bytes -> {}))
+                    .filter(digests::contains)
+                    .or(() -> digests.stream().filter(fits).findFirst());
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            return Optional.empty();
+        }
+    }
+
+    /** Whether a video on a disk has a digest, for a caller that has no store. */
+    static boolean matches(Path video, String digest) {
+        return DiskFiles.FAST
+                .stat(Location.of(video))
+                .filter(entry -> ANSWERS.get(new Question(entry, digest), VideoContent::answer))
+                .isPresent();
+    }
+
+    private static boolean answer(Question question) {
+        try (WorkFolder work = new WorkFolder()) {
+            String store = work.path().resolve("store").toString();
+            Path scratch = work.path().resolve("scratch");
+            try (Storage storage =
+                    new Storage(new StorageOptions(store, "", "", false, "", 0, scratch, Long.MAX_VALUE, Set.of()))) {
+                return among(storage, question.video().location().uri(), Set.of(question.digest()))
+                        .isPresent();
+            }
+        }
+    }
+}
