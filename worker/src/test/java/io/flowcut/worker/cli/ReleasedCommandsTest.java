@@ -30,8 +30,8 @@ import picocli.CommandLine.ParseResult;
 /** Command lines and settings files of the releases are still understood. */
 class ReleasedCommandsTest extends CommandTest {
     private static final Pattern SYNOPSIS = Pattern.compile("^Usage: .*(?:\\n {8,}.*)*");
-    private static final Pattern OPTION =
-            Pattern.compile("(?m)^ {2,6}(?:(-\\w|--[a-z-]+), )?(--[a-z0-9-]+)(\\[?)=?(\\S*)(.*(?:\\n {8,}.*)*)");
+    private static final Pattern OPTION = Pattern.compile(
+            "(?m)^ {2,6}(?:(-\\w|(?<= {6})--[a-z-]+), )?(--[a-z0-9-]+)(\\[?)=?(\\S*)(.*(?:\\n {8,}.*)*)");
     private static final Pattern PARAMETER = Pattern.compile("(?m)^ {6}\\[?[A-Z]+]?(\\.{3})?(?= {2})");
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^ {2}([a-z-]+) {2,}");
     private static final Pattern CHOICE = Pattern.compile("(?:One of|:) ([\\w-]+(?:, [\\w-]+)+)(?:\\.| \\()");
