@@ -71,6 +71,16 @@ public record Ellipse(double x, double y, double major, double minor, double cos
         return Math.hypot(x - other.x, y - other.y);
     }
 
+    /** The square of the Mahalanobis distance between the centres, by the mean of both shapes; about 16 where the outlines touch. */
+    public double separation(Ellipse other) {
+        double across = other.x - x;
+        double down = other.y - y;
+        double xx = (xx() + other.xx()) / 2;
+        double xy = (xy() + other.xy()) / 2;
+        double yy = (yy() + other.yy()) / 2;
+        return (yy * across * across - 2 * xy * across * down + xx * down * down) / (xx * yy - xy * xy);
+    }
+
     public Ellipse moved(double across, double down) {
         return new Ellipse(x + across, y + down, major, minor, cos, sin);
     }

@@ -400,6 +400,11 @@ public final class Rle {
         return new Box(left, top, right - left + 1, bottom - top + 1);
     }
 
+    public boolean touchesBorder() {
+        Box around = box().grown(1, 1);
+        return !around.within(new Box(0, 0, width, height)).equals(around);
+    }
+
     public static Rle full(int width, int height) {
         return ofCounts(width, height, new int[] {0, width * height});
     }

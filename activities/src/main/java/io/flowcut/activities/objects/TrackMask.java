@@ -11,6 +11,18 @@ import java.util.Optional;
  */
 public record TrackMask(int frame, Rle mask, double score) {
 
+    /** Exactly this score marks a mask from which on a track may show another object. Outputs of all releases have it so. */
+    private static final double DOUBTFUL = 0.55;
+
+    /** The same, marked as the place where the tracker may have confused two objects. */
+    public TrackMask doubted() {
+        return new TrackMask(frame, mask, DOUBTFUL);
+    }
+
+    public boolean hasDoubt() {
+        return score == DOUBTFUL;
+    }
+
     public TrackMask with(Rle other) {
         return new TrackMask(frame, other, score);
     }

@@ -10,7 +10,6 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -134,9 +133,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     /** The track that this one is a limb of. What was there from the start, or enters at the border, is an object of its own. */
     private Optional<Track> body(Track limb) {
         TrackMask first = limb.masks().get(0);
-        Box near = first.mask().box().grown(1, 1);
-        Box frame = new Box(0, 0, first.mask().width(), first.mask().height());
-        if (first.frame() == 0 || !near.within(frame).equals(near)) {
+        if (first.frame() == 0 || first.mask().touchesBorder()) {
             return Optional.empty();
         }
         FrameRange span = limb.span();

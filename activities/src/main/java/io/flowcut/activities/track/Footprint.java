@@ -16,8 +16,13 @@ interface Footprint {
     /** How well an object of the same kind, found where this one is expected, fits it; in [0, 1]. */
     double likeness(Footprint found);
 
-    /** Tells a found object which one it continues, and whether it was found in one mask with others. */
-    default void follow(Footprint expected, boolean shared) {}
+    /** Tells a found object which one it continues. */
+    default void follow(Footprint expected) {}
+
+    /** False where it is known to touch another object, so that its size and colours may not be its own. */
+    default boolean isAlone() {
+        return true;
+    }
 
     /** Cells that it covers; 0 once it has left the frame. */
     double area();

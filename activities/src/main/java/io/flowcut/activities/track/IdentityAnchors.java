@@ -7,12 +7,14 @@ import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,14 +30,20 @@ import java.util.stream.Stream;
  * Continues the masks that a person gave in a few frames by the tracks of a model. A track that shows a given object in its frame is anchored there, and
  * takes that object's number and class. One that is anchored to two objects has switched between them, and is cut where it met the other track. The given
  * masks stay exact.
+ *
+ * <p>Many tools number the objects of each image anew. Such numbers would have most tracks switch to an object that they never came near. They are then
+ * taken to hold for their frame alone.
  */
 public final class IdentityAnchors {
 
     /** To be raised whenever the same tracks give others. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     /** The IoU from which a mask of the model shows a given object. Masks of small objects agree badly. */
     private static final double SAME = 0.2;
+
+    /** Objects may be confused within this share of their size. */
+    private static final double NEAR = 0.5;
 
     /** Only a track whose masks all come from a person has the score 1. */
     private static final double BEST_SCORE = 0.99;
@@ -78,6 +86,9 @@ public final class IdentityAnchors {
             anchor(frame);
             alive.run();
         }
+        if (numbersAreImpossible(alive)) {
+            return new IdentityAnchors(frameByFrame(), found, id -> false).process(spill, alive);
+        }
         anchors.forEach(this::joinAnonymous);
         IntStream.range(0, found.size()).forEach(index -> owners.add(owners(index)));
         // A track of the model keeps its number, unless a given one has that.
@@ -117,6 +128,73 @@ public final class IdentityAnchors {
         }
     }
 
+    /** Whether most switches that the given numbers ask for cannot have happened. */
+    private boolean numbersAreImpossible(Runnable alive) {
+        int balance = 0;
+        for (int index = 0; index < found.size(); index++) {
+            Map.Entry<Integer, Track> before = null;
+            for (Map.Entry<Integer, Track> anchor : anchors.get(index).entrySet()) {
+                Track object = anchor.getValue();
+                if (!identified.test(object.id())) {
+                    continue;
+                }
+                // An object that is labelled for the first time may have been born meanwhile.
+                if (before != null
+                        && before.getValue().id() != object.id()
+                        && object.span().first() <= before.getKey()) {
+                    balance += maySwitch(index, before.getKey(), anchor.getKey(), object) ? -1 : 1;
+                    alive.run();
+                }
+                before = anchor;
+            }
+        }
+        return balance > 0;
+    }
+
+    /** Whether, between two anchors, a track was lost or doubted, or has touched one that had its later object at first. */
+    private boolean maySwitch(int index, int first, int last, Track later) {
+        List<Track> others = showing(later, first).stream().map(found::get).toList();
+        List<TrackMask> all = found.get(index).masks();
+        List<TrackMask> own = all.subList(TrackMask.before(all, first), TrackMask.before(all, last + 1));
+        // Not every frame need be labelled, so a gap is a step that is much longer than others.
+        IntSummaryStatistics steps = IntStream.range(1, own.size())
+                .map(i -> own.get(i).frame() - own.get(i - 1).frame())
+                .summaryStatistics();
+        return steps.getMax() > 2 * steps.getMin()
+                || own.stream()
+                        .anyMatch(mask -> mask.hasDoubt()
+                                || others.stream()
+                                        .flatMap(other -> TrackMask.at(other.masks(), mask.frame()).stream())
+                                        .anyMatch(other -> mask.mask()
+                                                .box()
+                                                .grown(NEAR)
+                                                .meets(other.mask().box())));
+    }
+
+    /** The indices of the model's tracks whose last anchor up to a frame is an object. */
+    private Set<Integer> showing(Track object, int frame) {
+        Set<Integer> indices = new HashSet<>();
+        for (int index = 0; index < found.size(); index++) {
+            Map.Entry<Integer, Track> anchor = anchors.get(index).floorEntry(frame);
+            if (anchor != null && anchor.getValue().id() == object.id()) {
+                indices.add(index);
+            }
+        }
+        return indices;
+    }
+
+    /** Each given mask as an object of its own. The first one of a number keeps that. */
+    private List<Track> frameByFrame() {
+        List<Track> objects = new ArrayList<>();
+        for (Track track : given) {
+            for (TrackMask mask : track.masks()) {
+                int id = mask.frame() == track.span().first() ? track.id() : ++lastNumber;
+                objects.add(new Track(id, track.score(), List.of(mask), track.named()));
+            }
+        }
+        return objects;
+    }
+
     /** An object without an identity is the one that its track showed before, or else the first that has an identity. */
     private void joinAnonymous(NavigableMap<Integer, Track> own) {
         Optional<Track> before = own.values().stream()
@@ -146,13 +224,7 @@ public final class IdentityAnchors {
 
     /** Between two anchors, the frame in which a track is nearest to the one that had its later object at first; halfway if there is none. */
     private int switchFrame(int index, int first, int last, Track later) {
-        Set<Integer> others = new HashSet<>();
-        for (int other = 0; other < found.size(); other++) {
-            Map.Entry<Integer, Track> anchor = anchors.get(other).floorEntry(first);
-            if (anchor != null && anchor.getValue().id() == later.id()) {
-                others.add(other);
-            }
-        }
+        Set<Integer> others = showing(later, first);
         int best = (first + last) / 2 + 1;
         double nearest = Double.POSITIVE_INFINITY;
         for (int frame = first + 1; frame <= last; frame++) {

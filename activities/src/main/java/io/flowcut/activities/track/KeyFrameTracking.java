@@ -18,7 +18,6 @@ import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,13 +27,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks objects that are known in key frames only. {@link TrackBuilder} takes the key frames of a shot as a video of their own, with the flow
+ * Tracks objects that are known in key frames only. The {@link Tracker} takes the key frames of a shot as a video of their own, with the flow
  * of the frames between them chained. {@link MaskInterpolation} then fills those frames.
  */
 final class KeyFrameTracking {
-    /** The score that a track needs in one frame. Weaker objects continue tracks, in both directions of time (after ByteTrack). */
-    private static final double CONFIDENT = 0.5;
-
     /** Share of a mask that better detections of its class must cover for it to be a duplicate. */
     private static final double COVERED = 0.6;
 
@@ -43,7 +39,7 @@ final class KeyFrameTracking {
 
     private final MatchingConfig config;
     private final MaskSpill spill;
-    private final TrackBuilder builder;
+    private final Tracker tracker;
     private final TrackingRules rules;
 
     /** The objects whose identities the user gave, which need no matching. */
@@ -66,10 +62,10 @@ final class KeyFrameTracking {
     private int frames;
     private int tracked;
 
-    KeyFrameTracking(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
+    KeyFrameTracking(MatchingConfig config, TrackingRules rules, ObjectCount count, MaskSpill spill) {
         this.config = config;
         this.spill = spill;
-        builder = new TrackBuilder(config, rules, spill);
+        tracker = new Tracker(config, rules, count, spill);
         this.rules = rules;
         given = new TrackSheet(spill);
     }
@@ -110,7 +106,7 @@ final class KeyFrameTracking {
                 }
             }
             Motion motion = new Motion(new FlowPair(FlowPath.chain(since, FlowPair::forward), back), camera);
-            builder.add(new FrameObjects(tracked++, waiting.width(), waiting.height(), open), motion);
+            tracker.add(new FrameObjects(tracked++, waiting.width(), waiting.height(), open), motion);
         }
     }
 
@@ -144,13 +140,8 @@ final class KeyFrameTracking {
         track();
         List<Track> tracks = new ArrayList<>(given.tracks());
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
-        for (Track track : builder.finish()) {
-            DoubleSummaryStatistics scores =
-                    track.masks().stream().mapToDouble(TrackMask::score).summaryStatistics();
-            // Over all frames, most false objects would be confident once.
-            if (rules.prompts() || (rules.individuals() ? scores.getAverage() : scores.getMax()) >= CONFIDENT) {
-                tracks.add(track.numbered(++last));
-            }
+        for (Track track : tracker.finish()) {
+            tracks.add(track.numbered(++last));
         }
         // Prompts say themselves where an object is hidden.
         int maxGap = rules.prompts() ? 1 : config.maxGap();

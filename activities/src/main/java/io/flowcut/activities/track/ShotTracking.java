@@ -3,7 +3,6 @@ package io.flowcut.activities.track;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.objects.DistantParts;
-import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
 import io.flowcut.activities.objects.KeyFrameCodec;
@@ -11,7 +10,6 @@ import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -19,7 +17,6 @@ import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -28,6 +25,7 @@ final class ShotTracking implements AutoCloseable {
     private final View view;
     private final MatchingConfig config;
     private final TrackingRules rules;
+    private final ObjectCount count;
     private final MaskSpill spill;
     private final ChunkedRecords records;
     private final VideoMotion motions;
@@ -52,12 +50,14 @@ final class ShotTracking implements AutoCloseable {
             View view,
             MatchingConfig config,
             TrackingRules rules,
+            ObjectCount count,
             MaskSpill spill,
             ChunkedRecords records,
             Supplier<VideoMotion> motions) {
         this.view = view;
         this.config = config;
         this.rules = rules;
+        this.count = count;
         this.spill = spill;
         this.records = records;
         this.motions = motions.get();
@@ -73,10 +73,10 @@ final class ShotTracking implements AutoCloseable {
     List<Track> process(List<Integer> shots, Consumer<Segment> sink, StepProgress progress) {
         for (int i = 0; i < shots.size(); i++) {
             FrameRange shot = new FrameRange(shots.get(i), i + 1 < shots.size() ? shots.get(i + 1) : view.frames());
-            switch (rules.input()) {
-                case EVERY_FRAME -> found.addAll(inWhole(fromAllFrames(shot, sink, progress), shot));
-                case IDENTIFIED -> found.addAll(inWhole(byIdentity(shot, progress), shot));
-                case KEY_FRAMES, PROMPTS, INDIVIDUALS -> fromKeyFrames(shot, progress);
+            if (rules.keyFrames()) {
+                fromKeyFrames(shot, progress);
+            } else {
+                found.addAll(inWhole(fromAllFrames(shot, sink, progress), shot));
             }
         }
         List<Track> tracks = new ArrayList<>(given.tracks());
@@ -99,37 +99,22 @@ final class ShotTracking implements AutoCloseable {
 
     private List<Track> fromAllFrames(FrameRange shot, Consumer<Segment> sink, StepProgress progress) {
         SegmentBuilder segments = new SegmentBuilder(config, segment -> sink.accept(view.inWhole(segment)));
-        TrackBuilder builder = new TrackBuilder(config, rules, spill);
+        Tracker tracker = new Tracker(config, rules, count, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             FrameObjects frame = usable(codec.decode(records.next()));
             segments.add(frame);
 
-            builder.add(
+            tracker.add(
                     new FrameObjects(frame.frame() - shot.first(), frame.width(), frame.height(), frame.objects()),
                     motions.next());
             progress.finished(t + 1);
         }
-        return builder.finish();
-    }
-
-    private List<Track> byIdentity(FrameRange shot, StepProgress progress) {
-        TrackSheet sheet = new TrackSheet(spill);
-        for (int t = shot.first(); t < shot.end(); t++) {
-            for (FrameObject object : usable(codec.decode(records.next())).objects()) {
-                int number = Objects.requireNonNull(object.identity()).number();
-                sheet.add(number, null, new TrackMask(t - shot.first(), object.mask(), object.score()));
-            }
-            progress.finished(t + 1);
-        }
-        int fewest = Math.min(config.minTrackFrames(), shot.size() / 2);
-        return sheet.tracks().stream()
-                .filter(track -> track.masks().size() >= fewest && track.score() >= config.minTrackScore())
-                .toList();
+        return tracker.finish();
     }
 
     private void fromKeyFrames(FrameRange shot, StepProgress progress) {
         KeyFrameCodec keyFrames = new KeyFrameCodec();
-        KeyFrameTracking tracking = new KeyFrameTracking(config, rules, spill);
+        KeyFrameTracking tracking = new KeyFrameTracking(config, rules, count, spill);
         for (int t = shot.first(); t < shot.end(); t++) {
             tracking.add(keyFrames.decode(records.next()).map(this::usable), motions.next());
             progress.finished(t + 1);
@@ -140,7 +125,7 @@ final class ShotTracking implements AutoCloseable {
             return motionsAgain.next();
         });
 
-        if (rules.individuals()) {
+        if (rules.findsDivisions()) {
             List<Track> related = inWhole(Divisions.process(tracks, spill, () -> filled.finished(0)), shot);
             found.addAll(related);
             families.add(related);
@@ -157,10 +142,8 @@ final class ShotTracking implements AutoCloseable {
 
     private FrameObjects usable(FrameObjects frame) {
         FrameObjects visible = view.visible(frame.from(config.minMaskScore()));
-        // A person's labels stay as they are, and the masks of a fixed camera are connected regions.
-        return rules.prompts() || rules.input() == TrackingRules.Input.IDENTIFIED
-                ? visible
-                : DistantParts.divide(visible);
+        // A person's labels stay as they are.
+        return rules.prompts() ? visible : DistantParts.divide(visible);
     }
 
     @Override

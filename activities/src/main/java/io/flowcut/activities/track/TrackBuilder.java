@@ -1,22 +1,21 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
-import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.MaskSpill;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.track.FrameLinker.Link;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,25 +23,27 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.IntFunction;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * One identity per object across a shot.
+ * One identity per object across a shot, in two steps.
  *
  * <ol>
- *   <li>The last mask of every tracklet is carried to the next frame along the flow. Each tracklet gets at most one of the
- *       masks there, by {@link HungarianAssignment} on their {@linkplain Footprint#likeness likeness}; masks without a tracklet begin one. Masks of one {@link Identity} are one tracklet.
- *   <li>In the end, what was not seen for a while is joined ({@link TrackletLinker}), and then the ends of what passes behind
- *       something ({@link Tracklet#isPartOfOneWith}).
+ *   <li>Objects are linked from frame to frame into tracklets ({@link FrameLinker}). Masks of one {@link Identity} are one tracklet, and a mask that
+ *       holds several individuals is divided among them ({@link Contacts}).
+ *   <li>The tracklets are checked where they have met ({@link Crossings}), and joined where an object was not seen for a while
+ *       ({@link TrackletLinker}), or has passed behind something ({@link Tracklet#isPartOfOneWith}). With a count, they end as so many
+ *       {@link Individuals}.
  * </ol>
  *
  * <p>A shot may last for days. So the second step is also taken every thousand frames, and what lies further back than a link can reach
  * then settles: its masks go to a {@link MaskSpill}, and a tracklet that has ended becomes a track. Time and memory for a frame stay the same.
  */
 public final class TrackBuilder {
-    /** IoU that a mask and a tracklet's last mask, carried along the flow, must exceed; the flow falls behind what is fast. */
-    private static final double MIN_IOU = 0.15;
+    /** The score that a track needs in one key frame. Weaker objects continue tracks, in both directions of time (after ByteTrack). */
+    private static final double CONFIDENT = 0.5;
 
     /** The factor of the score of a mask that was divided among individuals. */
     private static final double MERGED = 0.7;
@@ -56,14 +57,14 @@ public final class TrackBuilder {
     /** Frames of the end of a tracklet that are left when another one may still be linked to it. */
     private static final int COMPARED = 60;
 
-    private final MaskSpill spill;
-    private final List<Track> tracks = new ArrayList<>();
     private final MatchingConfig config;
     private final TrackingRules rules;
+    private final MaskSpill spill;
+    private final FrameLinker<Tracklet> linker;
+    private final Crossings crossings;
+    private final TrackletLinker joiner;
     private final List<Tracklet> tracklets = new ArrayList<>();
-    /** The tracklets that go on, with where they are, or are expected. */
-    private final Map<Tracklet, Footprint> live = new LinkedHashMap<>();
-
+    private final List<Individuals.Fragment> finished = new ArrayList<>();
     private final Map<Identity, Tracklet> identified = new HashMap<>();
     private final NavigableMap<Integer, Homography> camera = new TreeMap<>();
     private int frames;
@@ -71,14 +72,17 @@ public final class TrackBuilder {
     /** The flow from the last frame to the next one. */
     private Optional<FlowField> forward = Optional.empty();
 
-    /** An object of the present frame, and whether it was found in one mask with others. */
-    private record Found(FrameObject object, Footprint cells, boolean shared) {}
+    /** An object of the present frame, with the tracklet that goes on with it. */
+    private record Found(FrameObject object, Footprint cells, Optional<Tracklet> owner) {}
 
     /** @param config masks of a score that is too low for it are left out by the caller */
     public TrackBuilder(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
-        this.spill = spill;
         this.config = config;
         this.rules = rules;
+        this.spill = spill;
+        linker = new FrameLinker<>(config.maxGap());
+        crossings = new Crossings(rules.individuals());
+        joiner = new TrackletLinker(config.relinkGap(), rules, frame -> Objects.requireNonNull(camera.get(frame)));
     }
 
     /**
@@ -95,101 +99,106 @@ public final class TrackBuilder {
         camera.put(frames, motion.camera());
         Optional<FlowField> back = motion.flow().backward();
         Optional<FlowField> grid = back.or(motion.flow()::forward);
-        live.replaceAll((tracklet, mask) -> mask.carry(forward, back));
+        linker.advance(forward, back);
         forward = motion.flow().forward();
-        live.values().removeIf(expected -> expected.area() == 0);
-        live.keySet().removeIf(tracklet -> frames - tracklet.last() > config.maxGap());
-
         int columns = grid.map(FlowField::width)
                 .orElseGet(() -> CoarseFlow.cells(masks.width(), masks.width(), masks.height()));
         int rows = grid.map(FlowField::height)
                 .orElseGet(() -> CoarseFlow.cells(masks.height(), masks.width(), masks.height()));
-        List<Found> found = new ArrayList<>();
-        for (FrameObject mask : masks.objects()) {
-            Footprint cells = switch (rules.input()) {
-                case INDIVIDUALS -> new MovingMask(mask, columns);
-                case KEY_FRAMES, PROMPTS -> RigidMask.of(mask, columns, back);
-                case EVERY_FRAME, IDENTIFIED -> GridMask.of(mask.mask(), columns, rows);
-            };
-            if (cells.area() > 0) {
-                found.add(new Found(mask, cells, false));
-            }
-        }
-        Map<Integer, Tracklet> owners = owners(found);
-        if (rules.individuals()) {
-            divideMerged(found, owners, columns);
-        }
-        for (int i = 0; i < found.size(); i++) {
-            Found one = found.get(i);
-            Tracklet owner = owners.get(i);
-            if (owner == null) {
-                owner = new Tracklet(spill);
-                tracklets.add(owner);
-            }
+        List<Link<Tracklet>> open = new ArrayList<>();
+        for (Found one : rules.individuals() ? individuals(masks, columns) : objects(masks, columns, rows, back)) {
+            Tracklet owner = one.owner().orElseGet(this::begin);
+            Link<Tracklet> link = linker.link(owner, one.cells());
+            owner.see(frames, one.object(), one.cells(), frames == 0 ? 1 : link.stability());
             if (one.object().identity() != null) {
                 identified.put(one.object().identity(), owner);
+            } else if (!rules.prompts()) {
+                open.add(link);
             }
-            Footprint expected = live.put(owner, one.cells());
-            double stability = frames == 0 ? 1 : 0;
-            if (expected != null) {
-                stability = expected.likeness(one.cells());
-                one.cells().follow(expected, one.shared());
-            }
-            owner.see(frames, one.object(), one.cells(), stability);
         }
+        crossings.add(frames, open);
         frames++;
-        int reach = WATCHED + config.relinkGap() + config.maxGap() + COMPARED;
+        int reach = WATCHED + joiner.longestGap() + config.maxGap() + COMPARED;
         if (frames - camera.firstKey() == reach + WINDOW) {
             link(frames - WATCHED);
             settle(frames - reach);
         }
     }
 
-    /** Divides each mask in which lost individuals hide among them and its owner. The parts are added to the arguments. */
-    private void divideMerged(List<Found> found, Map<Integer, Tracklet> owners, int columns) {
-        Function<Tracklet, MovingMask> expected = one -> (MovingMask) Objects.requireNonNull(live.get(one));
-        List<Tracklet> lost = new ArrayList<>(live.keySet());
-        lost.removeAll(new HashSet<>(owners.values()));
-        new TreeMap<>(owners).forEach((index, owner) -> {
-            FrameObject whole = found.get(index).object();
-            MovingMask first = expected.apply(owner);
-            List<Tracklet> inside = new ArrayList<>(List.of(owner));
-            lost.stream()
-                    .filter(one -> expected.apply(one).hidesIn(whole.mask(), first))
-                    .forEach(inside::add);
-            List<Rle> places =
-                    ComputedList.of(inside, one -> expected.apply(one).expected());
-            List<Rle> parts = inside.size() < 2 ? List.of() : TrackCombination.divide(whole.mask(), places);
-            if (parts.stream().anyMatch(part -> part.area() == 0)) {
-                return;
+    private Tracklet begin() {
+        Tracklet tracklet = new Tracklet(spill, rules.individuals() || rules.count() > 0);
+        tracklets.add(tracklet);
+        return tracklet;
+    }
+
+    /** Objects that are followed along the flow, or by their identities. */
+    private List<Found> objects(FrameObjects masks, int columns, int rows, Optional<FlowField> back) {
+        List<Found> found = new ArrayList<>();
+        for (FrameObject object : masks.objects()) {
+            Footprint cells =
+                    rules.keyFrames() ? RigidMask.of(object, columns, back) : GridMask.of(object.mask(), columns, rows);
+            if (cells.area() > 0) {
+                found.add(new Found(object, cells, Optional.ofNullable(identified.get(object.identity()))));
             }
-            for (int i = 0; i < parts.size(); i++) {
-                FrameObject part = new FrameObject(parts.get(i), MERGED * whole.score())
-                        .with(null, whole.category(), whole.embedding());
-                Found shared = new Found(part, new MovingMask(part, columns), true);
-                if (i == 0) {
-                    found.set(index, shared);
-                } else {
-                    owners.put(found.size(), inside.get(i));
-                    found.add(shared);
-                    lost.remove(inside.get(i));
-                }
-            }
+        }
+        Set<Tracklet> taken =
+                found.stream().flatMap(one -> one.owner().stream()).collect(Collectors.toSet());
+        BiPredicate<Tracklet, Integer> free =
+                (tracklet, index) -> found.get(index).owner().isEmpty()
+                        && !taken.contains(tracklet)
+                        && tracklet.mayBe(found.get(index).object().identity());
+        linker.assign(found.stream().map(Found::cells).toList(), free).forEach((index, owner) -> {
+            Found one = found.get(index);
+            found.set(index, new Found(one.object(), one.cells(), Optional.of(owner)));
         });
+        return found;
+    }
+
+    /** Objects that are followed by their own motion. A mask in which several are expected is divided among them. */
+    private List<Found> individuals(FrameObjects masks, int columns) {
+        List<Body> bodies = new ArrayList<>();
+        for (int i = 0; i < masks.objects().size(); i++) {
+            FrameObject object = masks.objects().get(i);
+            if (object.mask().area() > 0) {
+                Embedding embedding = Objects.requireNonNull(object.embedding());
+                Body.Source source = new Body.Source(i, embedding, object.category(), (double) columns / masks.width());
+                bodies.add(new Body(Blob.of(object.mask()), source));
+            }
+        }
+        // Those that are there from the start have not come out of another one.
+        if (rules.findsDivisions() && frames > 0) {
+            bodies.forEach(Body::mayBeAPiece);
+        }
+        if (bodies.isEmpty()) {
+            return List.of();
+        }
+        double usualArea = Median.of(Stream.concat(
+                        bodies.stream(), linker.owners().stream().map(owner -> (Body) linker.expected(owner)))
+                .mapToDouble(Body::recentArea)
+                .toArray());
+        FrameSize size = new FrameSize(masks.width(), masks.height());
+        List<Found> found = new ArrayList<>();
+        for (Contacts.Individual<Tracklet> one : new Contacts<>(linker, rules.count(), usualArea).process(bodies)) {
+            FrameObject object = masks.objects().get(one.body().index());
+            if (one.body().isPart()) {
+                object = new FrameObject(one.body().pixels().mask(size, size), MERGED * object.score())
+                        .with(null, object.category(), object.embedding());
+            }
+            found.add(new Found(object, one.body(), one.owner()));
+        }
+        return found;
     }
 
     /** Joins what belongs together among the tracklets that began before a frame. */
     private void link(int before) {
+        crossings.resolve(before, linker);
         List<Tracklet> watched =
                 tracklets.stream().filter(one -> one.first() < before).toList();
         tracklets.removeIf(one -> one.first() < before);
-        IntFunction<Homography> motion = frame -> Objects.requireNonNull(camera.get(frame));
-        List<Tracklet> linked = new TrackletLinker(config.relinkGap(), motion).link(watched);
+        List<Tracklet> linked = joiner.link(watched);
         tracklets.addAll(0, rules.joinsParts() && config.relinkGap() > 0 ? joinParts(linked) : linked);
         identified.replaceAll((identity, tracklet) -> tracklet.current());
-        Map<Tracklet, Footprint> expected = new LinkedHashMap<>(live);
-        live.clear();
-        expected.forEach((tracklet, mask) -> live.putIfAbsent(tracklet.current(), mask));
+        linker.replaceOwners(Tracklet::current);
     }
 
     private void settle(int before) {
@@ -200,8 +209,9 @@ public final class TrackBuilder {
             }
             // A shot that goes on asks for no fewer frames.
             double score = one.score(rules.scorePower());
-            if (one.seen() >= fewestFrames() && score >= config.minTrackScore()) {
-                tracks.add(new Track(tracks.size() + 1, score, one.masks(), one.named()));
+            if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
+                Track track = new Track(finished.size() + 1, score, one.masks(), one.named());
+                finished.add(new Individuals.Fragment(track, one.settledTraits()));
             }
             one.sightings().clear();
         }
@@ -210,46 +220,28 @@ public final class TrackBuilder {
         camera.headMap(before).clear();
     }
 
-    private int fewestFrames() {
-        return Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
+    private boolean isConfident(Tracklet tracklet) {
+        return switch (rules.input()) {
+            case KEY_FRAMES -> tracklet.bestMaskScore() >= CONFIDENT;
+            // Over all frames, most false objects would be confident once.
+            case INDIVIDUALS -> tracklet.meanMaskScore() >= CONFIDENT;
+            case EVERY_FRAME, PROMPTS -> true;
+        };
     }
 
-    /** By mask the tracklet that goes on with it, as far as there is one. */
-    private Map<Integer, Tracklet> owners(List<Found> found) {
-        Map<Integer, Tracklet> owners = new HashMap<>();
-        for (int j = 0; j < found.size(); j++) {
-            Tracklet known = identified.get(found.get(j).object().identity());
-            if (known != null) {
-                owners.put(j, known);
-            }
-        }
-        List<Tracklet> open = List.copyOf(live.keySet());
-        List<Footprint> expected = List.copyOf(live.values());
-        Set<Tracklet> taken = new HashSet<>(owners.values());
-        double[][] cost = new double[open.size()][found.size()];
-        for (int i = 0; i < cost.length; i++) {
-            for (int j = 0; j < cost[i].length; j++) {
-                boolean free = !owners.containsKey(j)
-                        && !taken.contains(open.get(i))
-                        && open.get(i).mayBe(found.get(j).object().identity());
-                cost[i][j] = free ? 1 - expected.get(i).likeness(found.get(j).cells()) : 1;
-            }
-        }
-        int[] partners = HungarianAssignment.solve(cost);
-        for (int i = 0; i < partners.length; i++) {
-            if (partners[i] >= 0 && 1 - cost[i][partners[i]] > MIN_IOU) {
-                owners.put(partners[i], open.get(i));
-            }
-        }
-        return owners;
+    private int fewestFrames() {
+        return Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
     }
 
     /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
     public List<Track> finish() {
         link(frames);
         settle(frames);
-        tracks.removeIf(track -> track.masks().size() < fewestFrames());
-        return ranked(tracks);
+        finished.removeIf(one -> one.track().masks().size() < fewestFrames());
+        return ranked(
+                rules.count() > 0
+                        ? Individuals.of(finished, rules.count(), spill)
+                        : finished.stream().map(Individuals.Fragment::track).toList());
     }
 
     /** Numbers tracks from the best one on. */

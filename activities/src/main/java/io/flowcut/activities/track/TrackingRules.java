@@ -6,35 +6,64 @@ import io.flowcut.workflows.config.MatchingConfig;
  * How the objects of a proposer are tracked.
  *
  * @param scorePower the power of the mean score of a track's masks that comes closest to their IoU
- * @param joinsParts whether two objects may be parts of one, which tracking then joins
+ * @param parts what it means when an object comes apart
+ * @param count the individuals that the user has counted, in each region; 0 if that is not known
  */
-public record TrackingRules(Input input, int scorePower, boolean joinsParts) {
-    public static final TrackingRules EVERY_FRAME = new TrackingRules(Input.EVERY_FRAME, 1, false);
-    public static final TrackingRules IDENTIFIED = new TrackingRules(Input.IDENTIFIED, 1, false);
-    public static final TrackingRules KEY_FRAMES = new TrackingRules(Input.KEY_FRAMES, 1, false);
-    public static final TrackingRules INDIVIDUALS = new TrackingRules(Input.INDIVIDUALS, 1, false);
-    public static final TrackingRules PROMPTS = new TrackingRules(Input.PROMPTS, 1, false);
+public record TrackingRules(Input input, int scorePower, Parts parts, int count) {
+    public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
+    public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
+    public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
+    public static final TrackingRules PROMPTS = of(Input.PROMPTS);
+
+    /** What two objects may be where there was one. */
+    public enum Parts {
+        /** Two objects that were there before. */
+        SEPARATE,
+        /** The parts of one object on both sides of an occluder, which tracking then joins. */
+        OCCLUDED,
+        /** The pieces of one individual, or the children of one that has divided ({@link Divisions}). */
+        DIVIDED
+    }
 
     /** What the tracker gets. */
     public enum Input {
         /** Disjoint masks in every frame. */
         EVERY_FRAME,
-        /** The same, each with an identity that holds for its shot. They need no matching, and no flow is read. */
-        IDENTIFIED,
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
         /** The same from a person, so that none is left out. */
         PROMPTS,
-        /** Disjoint masks with every frame as a key frame, of objects that look alike, touch and may divide. */
+        /** Disjoint masks with every frame as a key frame, of objects that look alike and touch. Several may share a mask. */
         INDIVIDUALS
     }
 
+    private static TrackingRules of(Input input) {
+        return new TrackingRules(input, 1, Parts.SEPARATE, 0);
+    }
+
     public TrackingRules joiningParts() {
-        return new TrackingRules(input, scorePower, true);
+        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count);
+    }
+
+    public TrackingRules dividing() {
+        return new TrackingRules(input, scorePower, Parts.DIVIDED, count);
     }
 
     public TrackingRules withScorePower(int power) {
-        return new TrackingRules(input, power, joinsParts);
+        return new TrackingRules(input, power, parts, count);
+    }
+
+    public TrackingRules counting(int individuals) {
+        return new TrackingRules(input, scorePower, parts, individuals);
+    }
+
+    boolean joinsParts() {
+        return parts == Parts.OCCLUDED;
+    }
+
+    /** Individuals that were counted do not become more. */
+    boolean findsDivisions() {
+        return parts == Parts.DIVIDED && count == 0;
     }
 
     public boolean keyFrames() {

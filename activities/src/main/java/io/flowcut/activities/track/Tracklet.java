@@ -48,14 +48,25 @@ final class Tracklet {
     /** The masks of earlier sightings, which nothing can change any more. They may leave memory. */
     private MaskSpill.Builder settled;
 
-    /** The sum of the stabilities of these. */
+    /** The sums of the scores and of the stabilities of these. */
+    private double settledScore;
+
     private double settledStability;
+
+    /** The highest score of these. */
+    private double settledBest;
+
+    private Traits settledTraits = Traits.NONE;
+
+    /** Whether the traits of the sightings that settle are kept. */
+    private final boolean keepsTraits;
 
     /** The tracklet that it became a part of. */
     private @Nullable Tracklet joinedTo;
 
-    Tracklet(MaskSpill spill) {
+    Tracklet(MaskSpill spill, boolean keepsTraits) {
         settled = spill.builder();
+        this.keepsTraits = keepsTraits;
     }
 
     /**
@@ -65,9 +76,10 @@ final class Tracklet {
      */
     void see(int frame, FrameObject found, Footprint cells, double stability) {
         double[] centre = cells.centre();
-        sightings.merge(
-                frame, new Sighting(frame, found, stability, cells.area(), centre[0], centre[1]), Sighting::with);
-        votes.merge(Objects.requireNonNullElse(found.category(), ClassNames.NONE), found.score(), Double::sum);
+        Sighting sighting =
+                new Sighting(frame, found, stability, cells.area(), centre[0], centre[1], cells.isAlone(), false);
+        sightings.merge(frame, sighting, Sighting::with);
+        vote(found, 1);
         if (found.identity() != null) {
             whole |= found.identity().whole();
             identified.add(found.identity().since());
@@ -154,11 +166,42 @@ final class Tracklet {
     void join(Tracklet other) {
         other.joinedTo = this;
         settled = hasSettled() ? settled : other.settled;
+        settledScore += other.settledScore;
         settledStability += other.settledStability;
+        settledBest = Math.max(settledBest, other.settledBest);
+        settledTraits = settledTraits.with(other.settledTraits);
         identified.addAll(other.identified);
         whole |= other.whole;
         other.votes.forEach((name, vote) -> votes.merge(name, vote, Double::sum));
         other.sightings.forEach((frame, sighting) -> sightings.merge(frame, sighting, Sighting::with));
+    }
+
+    /** Gives its sightings from a frame on to another one, and takes those of that one. Both are seen in that frame. */
+    void exchangeEnds(Tracklet other, int frame) {
+        List<Sighting> own = removeFrom(frame);
+        other.removeFrom(frame).forEach(this::put);
+        own.forEach(other::put);
+    }
+
+    private List<Sighting> removeFrom(int frame) {
+        List<Sighting> end = List.copyOf(sightings.tailMap(frame).values());
+        sightings.tailMap(frame).clear();
+        end.forEach(sighting -> vote(sighting.object(), -1));
+        return end;
+    }
+
+    private void put(Sighting sighting) {
+        sightings.put(sighting.frame(), sighting);
+        vote(sighting.object(), 1);
+    }
+
+    private void vote(FrameObject object, int sign) {
+        votes.merge(Objects.requireNonNullElse(object.category(), ClassNames.NONE), sign * object.score(), Double::sum);
+    }
+
+    /** Notes that it may show another object from a frame on. */
+    void doubt(int frame) {
+        sightings.computeIfPresent(frame, (same, sighting) -> sighting.doubted());
     }
 
     /** This one, or the one that it has become a part of. */
@@ -171,10 +214,21 @@ final class Tracklet {
         Collection<Sighting> old = sightings.headMap(before).values();
         for (Sighting sighting : old) {
             FrameObject object = sighting.object();
-            settled.add(new TrackMask(sighting.frame(), object.mask(), object.score()));
+            TrackMask mask = new TrackMask(sighting.frame(), object.mask(), object.score());
+            settled.add(sighting.doubtful() ? mask.doubted() : mask);
+            settledScore += object.score();
+            settledBest = Math.max(settledBest, object.score());
             settledStability += sighting.stability();
         }
+        if (keepsTraits) {
+            settledTraits = settledTraits.with(old.stream());
+        }
         old.clear();
+    }
+
+    /** Those of the sightings that have settled. */
+    Traits settledTraits() {
+        return settledTraits;
     }
 
     boolean hasSettled() {
@@ -204,13 +258,25 @@ final class Tracklet {
      * does not count.
      */
     double score(int power) {
-        double score = settled.scores() / seen();
         double stability = settledStability / seen();
         for (Sighting sighting : sightings.values()) {
-            score += sighting.object().score() / seen();
             stability += sighting.stability() / seen();
         }
-        return Math.min(1, Math.pow(score, power) * Math.sqrt(stability));
+        return Math.min(1, Math.pow(meanMaskScore(), power) * Math.sqrt(stability));
+    }
+
+    double meanMaskScore() {
+        double score = settledScore / seen();
+        for (Sighting sighting : sightings.values()) {
+            score += sighting.object().score() / seen();
+        }
+        return score;
+    }
+
+    double bestMaskScore() {
+        return sightings.values().stream()
+                .mapToDouble(sighting -> sighting.object().score())
+                .reduce(settledBest, Math::max);
     }
 
     /** All its masks by frame; it is used up. */
@@ -225,10 +291,24 @@ final class Tracklet {
      * @param stability its IoU with where the track was expected; 0 where a track begins within the shot
      * @param area cells of the grid that it covers
      * @param x with {@code y} its centre, in cells
+     * @param alone as {@link Footprint#isAlone}
+     * @param doubtful whether the tracklet may show another object from here on
      */
-    record Sighting(int frame, FrameObject object, double stability, double area, double x, double y) {
+    record Sighting(
+            int frame,
+            FrameObject object,
+            double stability,
+            double area,
+            double x,
+            double y,
+            boolean alone,
+            boolean doubtful) {
         /** Counts a cell that stand for its colour when histograms are mixed. */
         private static final double COUNTS = 256;
+
+        Sighting doubted() {
+            return new Sighting(frame, object, stability, area, x, y, alone, true);
+        }
 
         /** Both masks of one frame as one. */
         Sighting with(Sighting other) {
@@ -246,7 +326,8 @@ final class Tracklet {
                     new FrameObject(mask, score, ColourHistogram.ofCounts(counts)).with(null, null, larger);
             double centreX = (area * x + other.area * other.x) / both;
             double centreY = (area * y + other.area * other.y) / both;
-            return new Sighting(frame, joined, Math.max(stability, other.stability), both, centreX, centreY);
+            return new Sighting(
+                    frame, joined, Math.max(stability, other.stability), both, centreX, centreY, false, false);
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -34,9 +35,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>a decay over the gap.
  * </ul>
  *
+ * <p>Individuals do not vanish inside the frame. They may hide for longer, and those that roam may turn up far away. But one that enters at the border is
+ * seldom the one that has left there.
+ *
  * @param camera the camera's motion from each frame to the next
  */
-record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
+record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography> camera) {
     /** Share of the usual area from which a sighting counts. */
     private static final double WHOLE = 1.0 / 3;
 
@@ -61,6 +65,17 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
     /** Likeness that two parts of one track must exceed. */
     private static final double MIN_LIKENESS = 0.3;
 
+    /** A link is doubtful if another tracklet fits with this share of its likeness. */
+    private static final double RIVAL = 0.7;
+
+    /** The longest gap of an individual, in relink gaps: inside the frame, and at its border. */
+    private static final int HIDING = 6;
+
+    private static final double PASSING = 0.25;
+
+    /** The expected miss of an individual that roams after one frame, in units of its size. */
+    private static final double LEAP = 5;
+
     /** What of a tracklet as a whole is compared. */
     private static final class Described {
         private final Tracklet tracklet;
@@ -69,6 +84,9 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
 
         /** The mean of its embeddings; null without them. */
         private @Nullable Embedding embedding;
+
+        /** The diagonal of the box that its centre stays in. */
+        private double range;
 
         /** The sightings that count, by frame. */
         private NavigableMap<Integer, Sighting> whole;
@@ -93,6 +111,10 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
                 Arrays.setAll(colours, i -> colours[i] + shares[i] / samples);
             }
             area = medianArea(all);
+            DoubleSummaryStatistics across =
+                    all.stream().mapToDouble(Sighting::x).summaryStatistics();
+            DoubleSummaryStatistics down = all.stream().mapToDouble(Sighting::y).summaryStatistics();
+            range = Math.hypot(across.getMax() - across.getMin(), down.getMax() - down.getMin());
             whole = new TreeMap<>(tracklet.sightings());
             whole.values().removeIf(sighting -> sighting.area() < WHOLE * area);
             List<Embedding> embeddings = whole.values().stream()
@@ -100,6 +122,11 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
                     .toList();
             embedding = embeddings.isEmpty() ? null : Embedding.mean(embeddings);
         }
+    }
+
+    /** The most frames that a link reaches over. */
+    int longestGap() {
+        return rules.individuals() && rules.count() == 0 ? HIDING * relinkGap : relinkGap;
     }
 
     /** Joins what belongs together; the tracklets are used up. */
@@ -117,6 +144,9 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
         while (tracklets.stream().anyMatch(one -> one.partner != null)) {
             Described earlier = Collections.max(tracklets, Comparator.comparingDouble(one -> one.likeness));
             Described later = Objects.requireNonNull(earlier.partner);
+            if (!rules.prompts() && hasRival(earlier, later, tracklets)) {
+                later.tracklet.doubt(later.whole.firstKey());
+            }
             earlier.tracklet.join(later.tracklet);
             earlier.describe();
             tracklets.remove(later);
@@ -129,6 +159,11 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
         }
         return Stream.concat(tracklets.stream().map(one -> one.tracklet), single.stream())
                 .toList();
+    }
+
+    private boolean hasRival(Described earlier, Described later, List<Described> tracklets) {
+        double least = Math.max(MIN_LIKENESS, RIVAL * earlier.likeness);
+        return tracklets.stream().anyMatch(other -> !other.equals(earlier) && likeness(other, later) > least);
     }
 
     private void findPartner(Described earlier, List<Described> tracklets) {
@@ -147,7 +182,7 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
     private double likeness(Described earlier, Described later) {
         int start = later.whole.firstKey();
         Integer last = earlier.whole.lowerKey(start);
-        if (last == null || later.tracklet.hasSettled() || start - last > relinkGap) {
+        if (last == null || later.tracklet.hasSettled() || start - last > longestGap()) {
             return 0;
         }
         Integer next = earlier.whole.ceilingKey(start);
@@ -164,10 +199,26 @@ record TrackletLinker(int relinkGap, IntFunction<Homography> camera) {
         double own = Math.sqrt(Math.max(Math.max(endArea, startArea), Math.max(earlier.area, later.area)));
         int gap = start - last;
         double distance = miss(nearest(before, SPEED_SIGHTINGS), nearest(after, SPEED_SIGHTINGS), gap);
-        double miss = distance / (own * (MISS + MISS_PER_FRAME * gap));
-        return Math.pow(colour, COLOUR_POWER)
-                * Math.pow(size, SIZE_POWER)
-                * Math.exp(-0.5 * miss * miss - (double) gap / relinkGap);
+        double spread = own * (MISS + MISS_PER_FRAME * gap);
+        double longest = longestGap();
+        if (rules.individuals()
+                && Stream.of(before, after)
+                        .anyMatch(side -> isAtBorder(side.iterator().next()))) {
+            longest = PASSING * relinkGap;
+        } else if (rules.individuals()) {
+            double roaming = Math.max(earlier.range, later.range) / 2;
+            spread = Math.max(spread, Math.min(roaming, LEAP * own * Math.pow(gap, 0.25)));
+        }
+        double miss = distance / spread;
+        return gap > longest
+                ? 0
+                : Math.pow(colour, COLOUR_POWER)
+                        * Math.pow(size, SIZE_POWER)
+                        * Math.exp(-0.5 * miss * miss - (double) gap / longestGap());
+    }
+
+    private static boolean isAtBorder(Sighting sighting) {
+        return sighting.object().mask().touchesBorder();
     }
 
     private static double colourLikeness(Described earlier, Described later) {

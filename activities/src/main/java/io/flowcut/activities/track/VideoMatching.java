@@ -29,7 +29,7 @@ import java.util.stream.StreamSupport;
 public record VideoMatching(ArtifactStore store) {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 20;
+    public static final int VERSION = 21;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";
@@ -57,7 +57,7 @@ public record VideoMatching(ArtifactStore store) {
      * Matches the masks of a video, or finds what an earlier run made of the same ones. Masks are of its view, tracks of
      * all.
      *
-     * @param shots the first distinct frame of each shot; no track or segment reaches over it
+     * @param shots the first distinct frame of each shot; no segment reaches over it, and no track but that of a counted individual
      * @param progress is told the finished frames
      * @throws FlowCutException of type LostArtifact when masks or flow of a chunk are gone
      */
@@ -73,18 +73,24 @@ public record VideoMatching(ArtifactStore store) {
         String key = StepKey.of(STEP, VERSION)
                 .input(masks.hex())
                 .input(video.source().videoId())
+                .input(ObjectCount.identity(rules.count(), video))
                 .config(config)
                 .hex();
         Supplier<VideoMotion> motions =
                 () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
         return stored(video, key, () -> {
             View view = View.of(video, store);
+            ObjectCount count = ObjectCount.of(rules.count(), video.view(), store);
+            boolean counted = rules.count() > 0;
             try (MaskSpill spill = MaskSpill.beside(store, progress);
                     JsonLines segments = new JsonLines(store);
                     ShotTracking tracking =
-                            new ShotTracking(view, config, rules, spill, records(sources.masks()), motions)) {
-                List<Track> tracks = tracking.process(shots, segments::write, progress);
-                if (rules.input() != TrackingRules.Input.EVERY_FRAME) {
+                            new ShotTracking(view, config, rules, count, spill, records(sources.masks()), motions)) {
+                // Counted individuals stay through all cuts, and what is none of them makes no segment.
+                List<Track> tracks = counted
+                        ? tracking.process(List.of(0), segment -> {}, progress)
+                        : tracking.process(shots, segments::write, progress);
+                if (counted || rules.keyFrames()) {
                     pair(VideoTracks.of(video, tracks), view, shots, config, segments, progress);
                 }
                 // What the tracks were made from is kept as long as they are.

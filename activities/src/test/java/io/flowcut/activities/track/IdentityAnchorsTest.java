@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.objects.MaskSpill;
@@ -80,6 +81,23 @@ class IdentityAnchorsTest {
         assertThat(tracks).extracting(Track::id).containsExactly(7, 8);
         assertThat(lefts(tracks.get(0))).hasSize(10).isSorted();
         assertThat(lefts(tracks.get(1))).hasSize(10).isSortedAccordingTo(Comparator.reverseOrder());
+    }
+
+    @Test
+    void numbersThatWereGivenAnewInEachFrameDoNotCutTracksThatNeverMet() {
+        List<Track> tracks = anchored(
+                List.of(
+                        given(1, "cell", 0, 10, 9, 100),
+                        given(2, "cell", 0, 50, 9, 10),
+                        given(3, "cell", 0, 100, 9, 50)),
+                List.of(found(1, 0, 10, t -> 10), found(2, 0, 10, t -> 50), found(3, 0, 10, t -> 100)),
+                true);
+
+        assertThat(tracks).extracting(Track::id).containsExactly(1, 2, 3);
+        assertThat(tracks)
+                .map(IdentityAnchorsTest::lefts)
+                .containsExactly(nCopies(10, 10), nCopies(10, 50), nCopies(10, 100));
+        assertThat(tracks.get(0).masks().get(9)).isEqualTo(new TrackMask(9, square(10, 9), 1));
     }
 
     @Test

@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
-import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +19,7 @@ class IndividualsTest {
 
     /** Boxes that overlap are found as one. */
     private static List<Track> track(IntFunction<int[]> edges) {
-        MaskSpill spill = MaskSpill.temporary();
-        KeyFrameTracking tracking = new KeyFrameTracking(MatchingConfig.DEFAULT, TrackingRules.INDIVIDUALS, spill);
-        VideoMotion still = new VideoMotion(null);
+        List<FrameObjects> frames = new ArrayList<>();
         for (int frame = 0; frame < FRAMES; frame++) {
             int[] ends = edges.apply(frame);
             List<Rle> masks = new ArrayList<>();
@@ -38,9 +33,9 @@ class IndividualsTest {
             List<FrameObject> objects = masks.stream()
                     .map(mask -> new FrameObject(mask, 0.9).with(null, null, Embedding.of(new float[] {1})))
                     .toList();
-            tracking.add(Optional.of(new FrameObjects(frame, 400, 40, objects)), still.next());
+            frames.add(new FrameObjects(frame, 400, 40, objects));
         }
-        return Divisions.process(tracking.finish(still::next), spill, () -> {});
+        return Tracks.of(frames, TrackingRules.INDIVIDUALS.dividing(), ObjectCount.UNKNOWN);
     }
 
     private static String story(Track track) {

@@ -32,7 +32,8 @@ class KeyFrameTrackingTest {
 
     private static List<Track> track(int frames, double flow, IntFunction<List<FrameObject>> detections) {
         CoarseFlow.Motion motion = new CoarseFlow.Motion(Scene.moving(flow, 0), CameraMotion.Homography.IDENTITY);
-        KeyFrameTracking tracking = new KeyFrameTracking(MatchingConfig.DEFAULT, DETECTOR, MaskSpill.temporary());
+        KeyFrameTracking tracking =
+                new KeyFrameTracking(MatchingConfig.DEFAULT, DETECTOR, ObjectCount.UNKNOWN, MaskSpill.temporary());
         for (int t = 0; t < frames; t++) {
             tracking.add(
                     t % STRIDE == 0
@@ -175,7 +176,8 @@ class KeyFrameTrackingTest {
     @Test
     void aShotWithoutAKeyFrameHasNoTracks() {
         CoarseFlow.Motion motion = Scene.withCamera(FlowPair.NONE);
-        KeyFrameTracking tracking = new KeyFrameTracking(MatchingConfig.DEFAULT, DETECTOR, MaskSpill.temporary());
+        KeyFrameTracking tracking =
+                new KeyFrameTracking(MatchingConfig.DEFAULT, DETECTOR, ObjectCount.UNKNOWN, MaskSpill.temporary());
         tracking.add(Optional.empty(), motion);
         tracking.add(Optional.empty(), motion);
 

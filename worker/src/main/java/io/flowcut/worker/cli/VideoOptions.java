@@ -80,7 +80,7 @@ final class VideoOptions {
             names = "--count",
             paramLabel = "N",
             description =
-                    "The camera is fixed, and N individuals stay in view, in each --region if there are several. There will be N tracks from the first frame to the last.")
+                    "N individuals stay in view, in each --region if there are several, and each gets one track. Without a model or a detector, the camera must be fixed.")
     private Optional<String> count = Optional.empty();
 
     @Option(

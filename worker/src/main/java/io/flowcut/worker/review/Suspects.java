@@ -3,7 +3,6 @@ package io.flowcut.worker.review;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.propose.fixed.FixedProposer;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -44,6 +43,9 @@ final class Suspects {
     /** From this IoU of their boxes on, two objects can be confused. */
     private static final double TOUCHING = 0.2;
 
+    /** Two doubts in one frame are of one crossing if the objects are within so many of their sizes. */
+    private static final double NEARBY = 2;
+
     /** A shorter track that ends is more likely junk than a lost object. */
     private static final int LASTING = 8;
 
@@ -78,14 +80,11 @@ final class Suspects {
         }
     }
 
-    /**
-     * @param shots the first frame of each
-     * @param fixedCamera the shots of background subtraction, which marks the crossings that it doubts
-     */
-    record Scene(int width, int height, LabelledFrames labelled, List<Integer> shots, List<FrameRange> fixedCamera) {
+    /** @param shots the first frame of each */
+    record Scene(int width, int height, LabelledFrames labelled, List<Integer> shots) {
         static Scene of(VideoResult video) {
             VideoInfo info = video.info();
-            return new Scene(info.width(), info.height(), info.labelled(), video.shots(), info.fixedCamera());
+            return new Scene(info.width(), info.height(), info.labelled(), video.shots());
         }
     }
 
@@ -134,8 +133,7 @@ final class Suspects {
                 if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
                     int time = labelled.before(mask.frame());
                     path.boxes().put(time, mask.mask().box());
-                    boolean doubtful = mask.score() <= FixedProposer.DOUBTFUL;
-                    path.doubted().set(time, doubtful && FrameRanges.contain(video.fixedCamera(), mask.frame()));
+                    path.doubted().set(time, mask.hasDoubt());
                     byTime.computeIfAbsent(time, none -> new ArrayList<>()).add(path);
                 }
             }
@@ -204,23 +202,26 @@ final class Suspects {
         found.addAll(best.values());
     }
 
-    /** Each crossing is offered once for a pair, in its last frame: a swap is from where the two part. */
+    /** What the tracker has doubted. Each place is offered once, in its last frame: a swap is from where the two part. */
     private void doubtedCrossings(Path path) {
-        path.doubted().stream().forEach(time -> {
-            for (Path other : byTime.getOrDefault(time, List.of())) {
-                boolean parting = areDoubted(path, other, time) && !areDoubted(path, other, time + 1);
-                if (parting && other.id() > path.id()) {
-                    Box both = path.at(time).with(other.at(time));
-                    found.add(switched(time, both, "cross, and may be swapped", 1, path, other));
-                }
+        path.doubted().stream().filter(time -> !path.doubted().get(time + 1)).forEach(time -> {
+            Box box = path.at(time);
+            Optional<Path> other = byTime.getOrDefault(time, List.of()).stream()
+                    .filter(one -> one.id() != path.id() && one.doubted().get(time))
+                    .filter(one -> box.grown(NEARBY).meets(one.at(time)))
+                    .min(Comparator.comparingDouble(one -> centre(one.at(time)).to(centre(box))));
+            if (other.isEmpty()) {
+                found.add(switched(time, box, "may be another object from here on", 0.8, path));
+                return;
+            }
+            Path[] both = Stream.of(path, other.get())
+                    .sorted(Comparator.comparingInt(Path::id))
+                    .toArray(Path[]::new);
+            Suspect crossing = switched(time, box.with(other.get().at(time)), "cross, and may be swapped", 1, both);
+            if (!found.contains(crossing)) {
+                found.add(crossing);
             }
         });
-    }
-
-    private static boolean areDoubted(Path one, Path other, int time) {
-        return one.doubted().get(time)
-                && other.doubted().get(time)
-                && one.at(time).grown(0.25).meets(other.at(time));
     }
 
     private Optional<Suspect> crossing(Path one, Path other, int time) {

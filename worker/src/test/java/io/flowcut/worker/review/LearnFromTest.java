@@ -150,6 +150,14 @@ class LearnFromTest {
                 "predict", path("videos/b"), "--model", path("out/learned/training/model"), "--out", path("predicted"));
         assertThat(masks("predicted", "b", 3)).isEqualTo(masks("out", "b", 3));
 
+        learn("videos", path("out"), path("first.json"), QUICK, "--count=3");
+        assertThat(masks("out", "a", FRAMES - 1)).containsOnlyKeys(7, 8, 9);
+        for (String option : List.of("--set=prediction.model=", "--detector=")) {
+            String model = option + path("out/learned/training/model");
+            Reviewed.succeed("label", path("videos/b"), model, "--count=2", "--out", path("counted"));
+            assertThat(json("counted/annotations.json").get("annotations")).hasSize(2);
+        }
+
         Path edited = Files.createDirectory(folder.resolve("edited"));
         for (int frame = 0; frame < FRAMES; frame++) {
             byte[] pixels = scene(frame, 0, frame < 6 ? 210 : 170);
@@ -165,6 +173,12 @@ class LearnFromTest {
         assertThat(masks("cut", "edited", 6).keySet())
                 .isNotEmpty()
                 .doesNotContainAnyElementsOf(masks("cut", "edited", 5).keySet());
+
+        String model = "--model=" + path("out/learned/training/model");
+        Reviewed.succeed("predict", path("edited"), model, "--count=3", "--out", path("cut"));
+        assertThat(masks("cut", "edited", 6).keySet())
+                .as("counted individuals stay through a cut")
+                .isEqualTo(masks("cut", "edited", 5).keySet());
     }
 
     @Test
@@ -232,7 +246,8 @@ class LearnFromTest {
 
     @Test
     void whatCannotBeCombinedWithLearningIsRefused() throws IOException {
-        assertThat(label("videos", path("out"), labels(0), "--count=2").err())
+        assertThat(label("videos", path("out"), labels(0), "--set=fixed.camera=always")
+                        .err())
                 .contains("--learn-from cannot be combined");
         assertThat(label("videos", path("out"), labels(0), "--prompts=x").err()).contains("give one of them");
         assertThat(label("out", path("out"), labels(0)).err()).contains("name the videos");

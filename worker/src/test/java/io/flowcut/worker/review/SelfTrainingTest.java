@@ -73,7 +73,7 @@ class SelfTrainingTest {
                     "storage.endpoint=" + s3.endpoint(),
                     "storage.pathStyle=true",
                     "storage.scratch=" + folder.resolve("scratch"));
-            succeed(Map.of(), "label", clip, "--out", OUT + "/labels", "--end", "8f");
+            succeed(Map.of(), "label", clip, "--out", OUT + "/labels", "--end", "8f", "--count=2");
             try (Reviewed labels = review("labels")) {
                 labels.edit(new Edit.Name("box"), VIDEO, 1);
             }
@@ -86,6 +86,7 @@ class SelfTrainingTest {
                     OUT,
                     "--end",
                     "8f",
+                    "--count=2",
                     "--json",
                     "--set=training.steps=20",
                     "--set=training.batch=2",
@@ -100,6 +101,11 @@ class SelfTrainingTest {
                     .contains("box");
             assertThat(read(s3, "predicted/run.json").get("labelledBy").asText())
                     .isEqualTo("model");
+            assertThat(read(s3, "predicted/run.json")
+                            .findValue("fixed")
+                            .get("count")
+                            .asInt())
+                    .isEqualTo(2);
             assertThat(s3.keys("loop/predicted/masks/")).hasSize(8);
             Comparison.Counts total = result.comparison().total();
             assertThat(total.keptTracks() + total.droppedTracks())

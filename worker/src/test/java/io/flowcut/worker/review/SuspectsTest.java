@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.propose.fixed.FixedProposer;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
@@ -31,10 +30,7 @@ class SuspectsTest {
     }
 
     private static List<String> suspects(List<Integer> shots, List<FrameRange> complete, Track... tracks) {
-        return Suspects.of(
-                        new Suspects.Scene(200, 100, LabelledFrames.all(FRAMES), shots, List.of()),
-                        List.of(tracks),
-                        complete)
+        return Suspects.of(new Suspects.Scene(200, 100, LabelledFrames.all(FRAMES), shots), List.of(tracks), complete)
                 .stream()
                 .map(one -> one.frame() + ": " + one.why())
                 .toList();
@@ -60,26 +56,23 @@ class SuspectsTest {
                 track.id(),
                 track.score(),
                 track.masks().stream()
-                        .map(mask -> new TrackMask(
-                                mask.frame(),
-                                mask.mask(),
-                                Math.abs(mask.frame() - 20) < 3 ? FixedProposer.DOUBTFUL : 0.95))
+                        .map(mask -> Math.abs(mask.frame() - 20) < 3 ? mask.doubted() : mask)
                         .toList());
     }
 
     @Test
-    void aCrossingThatBackgroundSubtractionDoubtsComesFirst() {
-        List<Track> tracks = List.of(
-                doubtedInTheMiddle(track(1, RIGHTWARDS, frame -> true)),
-                doubtedInTheMiddle(track(2, LEFTWARDS, frame -> true)),
-                track(3, frame -> frame < 10 ? 150 : 165, frame -> true));
-        Suspects.Scene fixed = new Suspects.Scene(
-                200, 100, LabelledFrames.all(FRAMES), List.of(0), List.of(new FrameRange(0, FRAMES)));
-
-        assertThat(Suspects.of(fixed, tracks, List.of()))
-                .map(one -> one.frame() + ": " + one.why())
+    void aCrossingThatTheTrackerDoubtsComesFirst() {
+        assertThat(suspects(
+                        doubtedInTheMiddle(track(1, RIGHTWARDS, frame -> true)),
+                        doubtedInTheMiddle(track(2, LEFTWARDS, frame -> true)),
+                        track(3, frame -> frame < 10 ? 150 : 165, frame -> true)))
                 .containsExactly("22: tracks 1 and 2 cross, and may be swapped", "10: track 3 jumps");
-        assertThat(suspects(tracks.toArray(Track[]::new))).containsExactly("10: track 3 jumps");
+    }
+
+    @Test
+    void aLinkThatTheTrackerDoubtsIsOfferedWithoutANeighbourToo() {
+        assertThat(suspects(doubtedInTheMiddle(track(1, RIGHTWARDS, frame -> true))))
+                .containsExactly("22: track 1 may be another object from here on");
     }
 
     @Test

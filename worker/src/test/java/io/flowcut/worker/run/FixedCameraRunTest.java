@@ -151,9 +151,9 @@ class FixedCameraRunTest {
     }
 
     @Test
-    void aCountIsRefusedBesideADetector() throws IOException {
-        assertThat(label(2, FixedCameraRunTest::still, "--count", "2", "--detector", "detr-resnet-50")
+    void aCountIsRefusedWhereNothingCouldFindTheIndividuals() throws IOException {
+        assertThat(label(2, FixedCameraRunTest::still, "--count", "2", "--set", "fixed.camera=never")
                         .err())
-                .contains("fixed.count: cannot be combined with");
+                .contains("fixed.count: without a detector or a trained model");
     }
 }

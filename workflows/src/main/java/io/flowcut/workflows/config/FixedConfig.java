@@ -2,7 +2,6 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Strict;
 
 /** Background subtraction, which finds and separates the objects before a fixed camera. */
@@ -16,7 +15,7 @@ public record FixedConfig(
 
         @Setting(
                 value =
-                        "the number of individuals, in each region if several are given; it implies fixed.camera=always; 0 = unknown",
+                        "the number of individuals, in each region if several are given; without a detector or a trained model it implies fixed.camera=always; 0 = unknown",
                 min = 0,
                 max = 1000)
         int count)
@@ -30,16 +29,17 @@ public record FixedConfig(
     /** For a video that background subtraction suits as a whole. */
     public static final FixedConfig WHOLE_VIDEO = new FixedConfig(ALWAYS, 0);
 
-    public FixedConfig {
-        if (count > 0 && camera.equals(NEVER)) {
-            throw FlowCutException.config(
-                    "fixed.count: individuals are counted by background subtraction, and fixed.camera is never");
-        }
+    /** Whether it takes the place of the default method, without a test. A detector or a trained model takes the place of both. */
+    public boolean forced() {
+        return count > 0 || always();
     }
 
-    /** Whether it takes the place of the default method, without a test. */
-    public boolean forced() {
-        return count > 0 || camera.equals(ALWAYS);
+    boolean always() {
+        return camera.equals(ALWAYS);
+    }
+
+    boolean never() {
+        return camera.equals(NEVER);
     }
 
     boolean automatic() {

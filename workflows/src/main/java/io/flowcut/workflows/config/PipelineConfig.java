@@ -59,20 +59,24 @@ public record PipelineConfig(
         detector = detector == null ? DetectorConfig.DEFAULT : detector;
         prompts = prompts == null ? PromptsConfig.DEFAULT : prompts;
         fixed = fixed == null ? FixedConfig.DEFAULT : fixed;
-        if (prompts.learn() && (detector.named() || features.byNetwork() || fixed.forced())) {
+        if (prompts.learn() && (detector.named() || features.byNetwork() || fixed.always())) {
             throw FlowCutException.config(
-                    "prompts.learn: --learn-from cannot be combined with a detector, --count, fixed.camera=always or a network for features");
+                    "prompts.learn: --learn-from cannot be combined with a detector, fixed.camera=always or a network for features");
         }
-        if (fixed.forced()
-                && (prediction.named()
-                        || features.byNetwork()
-                        || detector.named()
-                        || outline.byNetwork()
-                        || (fixed.count() > 0 && prompts.given()))) {
-            throw FlowCutException.config((fixed.count() > 0
-                            ? "fixed.count: cannot be combined with prompts, "
-                            : "fixed.camera=always: cannot be combined with ")
-                    + "a detector, a trained model, SAM or a network for features");
+        boolean byModel = prediction.named() || detector.named() || prompts.learn();
+        if (fixed.always() && (byModel || features.byNetwork() || outline.byNetwork())) {
+            throw FlowCutException.config(
+                    "fixed.camera=always: cannot be combined with a detector, a trained model, SAM or a network for features");
+        }
+        if (fixed.count() > 0
+                && ((prompts.given() && !prompts.learn()) || (detector.named() && detector.withMotion()))) {
+            throw FlowCutException.config(
+                    "fixed.count: cannot be combined with --prompts or detector.withMotion, which add tracks");
+        }
+        if (fixed.count() > 0 && !byModel && (fixed.never() || features.byNetwork() || outline.byNetwork())) {
+            throw FlowCutException.config(
+                    "fixed.count: without a detector or a trained model, individuals are found by background"
+                            + " subtraction, which cannot be combined with fixed.camera=never, SAM or a network for features");
         }
         if (detector.named() && (prediction.named() || features.byNetwork())) {
             throw FlowCutException.config("detector.model: a detector cannot be combined with "

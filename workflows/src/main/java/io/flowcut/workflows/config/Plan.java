@@ -59,7 +59,9 @@ public record Plan(PipelineConfig config) {
         if (config.detector().named()) {
             all.add(Proposer.DETECTOR);
             if (config.detector().withMotion()
-                    || (config.outline().byNetwork() && !config.classes().byText())) {
+                    || (config.outline().byNetwork()
+                            && !config.classes().byText()
+                            && config.fixed().count() == 0)) {
                 all.add(own);
             }
         } else if (!prompts.given() || prompts.addMissing() || own != Proposer.MOTION) {

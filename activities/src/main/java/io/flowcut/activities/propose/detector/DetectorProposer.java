@@ -68,7 +68,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
 
     @Override
     public TrackingRules tracking() {
-        return TrackingRules.KEY_FRAMES;
+        return TrackingRules.KEY_FRAMES.counting(config.fixed().count());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.track.Blob;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -89,7 +90,7 @@ record Background(PlanarImage image, List<Blob> resting) {
         boolean[] taken = new boolean[regions.end()];
         for (int region = 1; region < taken.length; region++) {
             // A texture that has appeared where an object was painted over has no colour of its own.
-            boolean coloured = Blob.length(offsets[region]) > level * regions.area(region);
+            boolean coloured = PlanarImage.length(offsets[region]) > level * regions.area(region);
             taken[region] =
                     excess[region] > 0 && regions.area(region) >= fewestPixels && (coloured || fewestPixels == 0);
         }

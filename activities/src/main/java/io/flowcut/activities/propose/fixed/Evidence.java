@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.track.Blob;
 import java.util.List;
 
 /**
@@ -51,7 +52,7 @@ record Evidence(List<Blob> blobs, int changed, int explained, int residue, doubl
             }
             lengths += Math.sqrt(squares);
         }
-        return Blob.length(blob.offset(background)) * blob.area() / Math.max(1, lengths);
+        return PlanarImage.length(background.offset(blob)) * blob.area() / Math.max(1, lengths);
     }
 
     double pixels() {

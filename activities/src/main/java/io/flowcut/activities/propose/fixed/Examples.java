@@ -2,6 +2,7 @@ package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Ellipse;
+import io.flowcut.activities.track.Blob;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -36,7 +37,7 @@ record Examples(double area, double together, List<Look> singles) {
         double[] totals = frames.stream().mapToDouble(Evidence::pixels).sorted().toArray();
         List<Look> singles = blobs.stream()
                 .filter(blob -> alike(Math.sqrt(blob.area()), Math.sqrt(area)))
-                .map(blob -> new Look(blob.ellipse(), blob.offset(background)))
+                .map(blob -> new Look(blob.ellipse(), background.offset(blob)))
                 .toList();
         return new Examples(area, totals[totals.length * 7 / 8], singles);
     }
@@ -70,8 +71,8 @@ record Examples(double area, double together, List<Look> singles) {
     }
 
     private static boolean resembles(Look one, Look other, boolean tiny) {
-        double contrast = Blob.length(one.offset);
-        double otherContrast = Blob.length(other.offset);
+        double contrast = PlanarImage.length(one.offset);
+        double otherContrast = PlanarImage.length(other.offset);
         double product = IntStream.range(0, PlanarImage.CHANNELS)
                 .mapToDouble(channel -> one.offset[channel] * other.offset[channel])
                 .sum();

@@ -11,6 +11,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.Blob;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;

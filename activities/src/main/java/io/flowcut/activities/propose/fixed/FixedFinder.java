@@ -10,15 +10,16 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObjects;
-import io.flowcut.activities.objects.FrameObjectsCodec;
-import io.flowcut.activities.propose.fixed.FixedShot.Counts;
+import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.ObjectCount;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -27,15 +28,15 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * Stores the objects of each frame of a fixed camera: final masks of the view's size, with identities that hold for a whole shot. After a kill
+ * Stores the objects of each frame of a fixed camera: final masks of the view's size, each with an embedding. After a kill
  * it goes on with the part that it was working on, from the checkpoint that the part before has left.
  */
 record FixedFinder(Host host, VideoKeys keys) {
     static final String STEP = "background";
     /** Part of the keys of what it stores. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
-    private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
+    private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 
     /**
      * @param objects the key of a chunk
@@ -46,7 +47,7 @@ record FixedFinder(Host host, VideoKeys keys) {
             Function<FrameRange, StepKey> objects,
             List<Integer> shots,
             Predicate<FrameRange> chosen,
-            Counts counts,
+            ObjectCount count,
             StepProgress progress) {
         int frames = keys.video().frames();
         FrameSize size = new FrameSize(keys.video().width(), keys.video().height());
@@ -65,7 +66,7 @@ record FixedFinder(Host host, VideoKeys keys) {
                 return source.read(t);
             };
             Consumer<List<FrameObjects>> sink = part -> {
-                writer.add(part.stream().map(CODEC::encode).toList());
+                writer.add(part.stream().map(Optional::of).map(CODEC::encode).toList());
                 done.addAndGet(part.size());
             };
             for (int index = 0; index < shots.size(); index++) {
@@ -73,7 +74,7 @@ record FixedFinder(Host host, VideoKeys keys) {
                 if (shot.end() > resumed && chosen.test(shot)) {
                     Scene scene = Scene.of(keys.video(), shot, read);
                     boolean movingOnly = keys.config().instances().movingOnly();
-                    find(new FixedShot(scene, shot, size, counts, movingOnly, read), resumed, checkpoints, sink);
+                    find(new FixedShot(scene, shot, size, count, movingOnly, read), resumed, checkpoints, sink);
                 } else {
                     PartWriter.parts(shot).stream()
                             .filter(part -> part.first() >= resumed)

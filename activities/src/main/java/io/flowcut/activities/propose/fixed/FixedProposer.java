@@ -1,22 +1,19 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.api.UnexplainedChange;
-import io.flowcut.activities.propose.fixed.FixedShot.Counts;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.ObjectCount;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
-import io.flowcut.activities.video.probe.Selection;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.FixedConfig;
@@ -32,9 +29,6 @@ import java.util.Set;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
 public record FixedProposer(PipelineConfig config) implements Proposer {
-    /** The score of the masks in a crossing after which the identities may be swapped. All others have more. */
-    public static final double DOUBTFUL = 0.55;
-
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         Plan plan = config.plan();
         boolean wanted = plan.has(Plan.Proposer.FIXED) || plan.choosesForEachShot();
@@ -55,13 +49,12 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        // The view is that of all regions together, and does not tell where one of them ends.
         FixedConfig fixed = config.fixed();
-        String regions = fixed.count() > 0 ? Json.text(keys.video().source().choice()) : "";
         return StepKey.of(FixedFinder.STEP, FixedFinder.VERSION)
                 .input(keys.video().digest())
                 .input(keys.hasShots() ? keys.shots().hex() + FixedCamera.VERSION : "one shot")
-                .input(config.instances().movingOnly() + " " + fixed.forced() + " " + fixed.count() + " " + regions)
+                .input(config.instances().movingOnly() + " " + fixed.forced())
+                .input(ObjectCount.identity(fixed.count(), keys.video()))
                 .frames(chunk);
     }
 
@@ -72,7 +65,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
 
     @Override
     public TrackingRules tracking() {
-        return TrackingRules.IDENTIFIED;
+        return TrackingRules.INDIVIDUALS.counting(config.fixed().count());
     }
 
     @Override
@@ -113,13 +106,9 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     }
 
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
-        int count = config.fixed().count();
-        VideoInfo view = keys.video();
-        List<Rle> regions =
-                count > 0 ? Selection.regions(view, host.store()) : List.of(Rle.full(view.width(), view.height()));
+        ObjectCount count = ObjectCount.of(config.fixed().count(), keys.video(), host.store());
         List<Integer> shots = new Shots(host.store(), keys).starts();
         Set<FrameRange> chosen = Set.copyOf(new FixedCamera(keys, host, progress).chosen());
-        return new FixedFinder(host, keys)
-                .process(chunk -> key(keys, chunk), shots, chosen::contains, new Counts(count, regions), progress);
+        return new FixedFinder(host, keys).process(chunk -> key(keys, chunk), shots, chosen::contains, count, progress);
     }
 }

@@ -7,15 +7,14 @@ import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
-import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.track.Blob;
+import io.flowcut.activities.track.BlobSeparation.Sighting;
+import io.flowcut.activities.track.ObjectCount;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * Finds the objects in the parts of one shot, in their order. Between parts it holds nothing but a {@link Checkpoint}.
@@ -23,7 +22,12 @@ import java.util.stream.IntStream;
  * @param read gives a frame of the video, which has the size {@code frame}
  */
 record FixedShot(
-        Scene scene, FrameRange shot, FrameSize frame, Counts counts, boolean movingOnly, IntFunction<RgbImage> read) {
+        Scene scene,
+        FrameRange shot,
+        FrameSize frame,
+        ObjectCount count,
+        boolean movingOnly,
+        IntFunction<RgbImage> read) {
     /** The scores of masks: of an object that is alone, and of one that touches another. */
     private static final double ALONE = 0.95;
 
@@ -31,16 +35,8 @@ record FixedShot(
     /** A part without objects takes its levels from the shot, at this share of its contrast. */
     private static final double LEAST_CONTRAST = 0.6;
 
-    /**
-     * How many individuals the user has counted.
-     *
-     * @param count in each region; 0 if it is not known
-     * @param regions at least one; disjoint masks of the view's size, which no individual leaves
-     */
-    record Counts(int count, List<Rle> regions) {}
-
-    /** What a part hands on to the next one: the background, and the individuals of each region. */
-    record Checkpoint(PlanarImage background, List<Individuals.State> individuals) {
+    /** What a part hands on to the next one: the background, and the objects of its last frame. */
+    record Checkpoint(PlanarImage background, List<Blob> objects) {
         byte[] encode() {
             return Deflated.encode(Deflated.FAST, out -> {
                 out.writeInt(background.size().width());
@@ -48,7 +44,7 @@ record FixedShot(
                 for (Plane plane : background.planes()) {
                     out.write(plane.values());
                 }
-                out.write(Json.bytes(individuals));
+                out.write(Json.bytes(objects));
             });
         }
 
@@ -60,8 +56,8 @@ record FixedShot(
                 while (planes.size() < PlanarImage.CHANNELS) {
                     planes.add(new Plane(width, height, in.readNBytes(width * height)));
                 }
-                Individuals.State[] states = Json.COMPACT.readValue(in.readAllBytes(), Individuals.State[].class);
-                return new Checkpoint(new PlanarImage(planes), List.of(states));
+                Blob[] objects = Json.COMPACT.readValue(in.readAllBytes(), Blob[].class);
+                return new Checkpoint(new PlanarImage(planes), List.of(objects));
             });
         }
     }
@@ -71,8 +67,7 @@ record FixedShot(
 
     /** The first part begins with the background of the whole shot, which knows the ground below an object that sleeps through that part. */
     Checkpoint start() {
-        return new Checkpoint(
-                scene.background().image(), Collections.nCopies(counts.regions().size(), Individuals.State.NONE));
+        return new Checkpoint(scene.background().image(), List.of());
     }
 
     Found process(FrameRange part, Checkpoint before) {
@@ -89,55 +84,38 @@ record FixedShot(
             background = background.without(RestingObjects.motionless(handedOn, levels, scene.examples()), levels);
         }
         Subtraction subtraction = new Subtraction(background, levels, usualArea());
-        List<List<Blob>> blobs = new ArrayList<>();
-        List<List<FrameObject>> objects = new ArrayList<>();
+        List<List<Blob>> blobs = new ArrayList<>(List.of(before.objects()));
         for (int t = part.first(); t < part.end(); t++) {
             blobs.add(subtraction.process(reduced(t)).blobs());
-            objects.add(new ArrayList<>());
         }
-        List<Individuals.State> states = new ArrayList<>();
-        for (int region = 0; region < counts.regions().size(); region++) {
-            Individuals individuals =
-                    new Individuals(before.individuals().get(region), counts.count(), usualArea(), handedOn.green());
-            for (Fragment fragment :
-                    individuals.process(part, within(counts.regions().get(region), blobs))) {
-                add(fragment, region, objects);
-            }
-            states.add(individuals.state());
+        List<List<Sighting>> seen = new BlobObjects(count, usualArea(), this::mask).process(blobs);
+        List<FrameObjects> frames = new ArrayList<>();
+        for (int t = 0; t < part.size(); t++) {
+            List<FrameObject> objects = seen.get(t).stream().map(this::object).toList();
+            frames.add(new FrameObjects(part.first() + t, frame.width(), frame.height(), objects));
         }
-        List<FrameObjects> frames = IntStream.range(0, part.size())
-                .mapToObj(t -> new FrameObjects(part.first() + t, frame.width(), frame.height(), objects.get(t)))
-                .toList();
-        return new Found(frames, new Checkpoint(handedOn, states));
+        List<Blob> last =
+                seen.get(part.size() - 1).stream().map(Sighting::pixels).toList();
+        return new Found(frames, new Checkpoint(handedOn, last));
     }
 
     /** Objects that always touch would pass for one large one, unless they were counted. */
     private double usualArea() {
         Examples examples = scene.examples();
-        double counted = examples.together() / counts.count() / counts.regions().size();
-        return Math.max(1, counts.count() > 0 ? Math.min(examples.area(), counted) : examples.area());
-    }
-
-    /** The blobs of each frame whose middle pixel is in a region. */
-    private List<List<Blob>> within(Rle region, List<List<Blob>> blobs) {
-        int width = scene.size().width();
-        byte[] pixels = region.resized(width, scene.size().height()).decode().pixels();
-        Predicate<Blob> inside = blob -> pixels[blob.y(blob.area() / 2) * width + blob.x(blob.area() / 2)] != 0;
-        return blobs.stream().map(some -> some.stream().filter(inside).toList()).toList();
+        double counted = examples.together() / count.each() / count.groups();
+        return Math.max(1, count.each() > 0 ? Math.min(examples.area(), counted) : examples.area());
     }
 
     private PlanarImage reduced(int index) {
         return PlanarImage.of(read.apply(index), scene.size());
     }
 
-    private void add(Fragment fragment, int region, List<List<FrameObject>> objects) {
-        int number = (fragment.individual - 1) * counts.regions().size() + region + 1;
-        Identity identity = new Identity(shot.first(), number, true);
-        fragment.sightings.forEach((t, seen) -> {
-            double sure = seen.alone() ? ALONE : TOUCHING;
-            double score = fragment.doubtful.contains(t) ? FixedProposer.DOUBTFUL : sure;
-            Rle mask = seen.pixels().mask(scene.size(), frame);
-            objects.get(t).add(new FrameObject(mask, score).with(identity, null, null));
-        });
+    private Rle mask(Blob blob) {
+        return blob.mask(scene.size(), frame);
+    }
+
+    private FrameObject object(Sighting seen) {
+        return new FrameObject(mask(seen.pixels()), seen.alone() ? ALONE : TOUCHING)
+                .with(null, null, seen.pixels().appearance());
     }
 }

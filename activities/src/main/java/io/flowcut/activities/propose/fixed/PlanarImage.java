@@ -8,6 +8,9 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.track.Blob;
+import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -50,6 +53,25 @@ record PlanarImage(List<Plane> planes) {
 
     PlanarImage map(UnaryOperator<Plane> filter) {
         return of(channel -> filter.apply(plane(channel)));
+    }
+
+    /** @param mask covers the box; its pixels lie in the image */
+    Blob blob(Plane mask, Box box) {
+        return Blob.of(mask, box, planes);
+    }
+
+    /** The mean colour of a blob less that of this image at the same place. */
+    double[] offset(Blob blob) {
+        double[] offset = blob.meanColour();
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            offset[channel] -= (double) blob.sum(plane(channel)) / blob.area();
+        }
+        return offset;
+    }
+
+    /** The length of a difference of colours. */
+    static double length(double[] offset) {
+        return Math.sqrt(Arrays.stream(offset).map(value -> value * value).sum());
     }
 
     /** Of each pixel its largest channel. */

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.track.Blob;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,7 +117,7 @@ final class RestingObjects {
                 boolean stirsAlone = beyond(within, calm) > CALM * (beyond(without, calm) + 2);
                 if (contrast > levels.strong() && recedes && stirsAlone) {
                     double clarity = height[region] / length[region] * area / length[region];
-                    candidates.add(new Candidate(Blob.of(mask, box, colours), clarity));
+                    candidates.add(new Candidate(colours.blob(mask, box), clarity));
                 }
             }
         }
@@ -156,10 +157,10 @@ final class RestingObjects {
             int margin = 2 * margin(area);
             Box box = regions.box(region).grown(margin, margin).within(any.all());
             Plane mask = regions.mask(region, box);
-            Blob blob = Blob.of(mask, box, background);
+            Blob blob = background.blob(mask, box);
             boolean alone = marked.cut(box).quantile(0.95, mask.dilated(margin).difference(mask)) == 0;
             boolean clear = difference.cut(box).quantile(1, mask) > 2 * levels.strong();
-            Examples.Look look = new Examples.Look(blob.ellipse(), blob.offset(ground));
+            Examples.Look look = new Examples.Look(blob.ellipse(), ground.offset(blob));
             if (alone && clear && examples.resemble(look, background.size())) {
                 found.add(blob);
             }

@@ -2,11 +2,11 @@ package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.track.Blob;
+import io.flowcut.activities.track.BlobDivision;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
@@ -31,15 +31,14 @@ final class Subtraction {
     private final Alignment alignment;
     private final Levels levels;
     private final double usualArea;
-    /** The resting objects, in their order. */
-    private final Map<Blob, Body> resting = new LinkedHashMap<>();
+    private final List<Blob> resting;
 
     /** @param usualArea 0 while it is not known */
     Subtraction(Background background, Levels levels, double usualArea) {
         alignment = new Alignment(background.image());
         this.levels = levels;
         this.usualArea = usualArea;
-        background.resting().forEach(blob -> resting.put(blob, Body.of(blob)));
+        resting = background.resting();
     }
 
     /** @param difference from the background, smoothed */
@@ -106,7 +105,7 @@ final class Subtraction {
         Regions parts = new Regions(radius < 2 ? solid : solid.opened(radius));
         Box inside = new Box(0, 0, box.width(), box.height());
         return IntStream.range(1, parts.end())
-                .mapToObj(part -> Blob.of(parts.mask(part, inside), box, frame))
+                .mapToObj(part -> frame.blob(parts.mask(part, inside), box))
                 .toList();
     }
 
@@ -119,18 +118,17 @@ final class Subtraction {
         List<Blob> found = new ArrayList<>();
         for (Blob blob : blobs) {
             blob.paint(taken, 1);
-            List<Body> covered = resting.keySet().stream()
+            List<Blob> covered = resting.stream()
                     .filter(one -> 2 * one.sum(taken) > one.area())
-                    .map(resting::get)
                     .toList();
             blob.paint(taken, 0);
             if (covered.size() > 1) {
-                BlobDivision.of(blob, covered).values().forEach(part -> found.add(part.pixels()));
+                found.addAll(BlobDivision.among(blob, covered));
             } else {
                 found.add(blob);
             }
         }
-        for (Blob object : resting.keySet()) {
+        for (Blob object : resting) {
             object.paint(taken, 1);
             List<Blob> pieces = found.stream()
                     .filter(blob -> 2 * blob.sum(taken) > blob.area())
@@ -140,7 +138,7 @@ final class Subtraction {
                 Box box = pieces.stream().map(Blob::box).reduce(Box::with).orElseThrow();
                 pieces.forEach(piece -> piece.paint(taken, 1));
                 found.removeAll(pieces);
-                found.add(Blob.of(taken.cut(box), box, frame));
+                found.add(frame.blob(taken.cut(box), box));
                 pieces.forEach(piece -> piece.paint(taken, 0));
             }
         }

@@ -14,12 +14,12 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.api.TrainedDetector;
-import io.flowcut.activities.segment.Appearance;
 import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.Blob;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.ClassNames;
@@ -86,7 +86,7 @@ public final class ModelProposer implements Proposer {
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        String identity = summary.digest() + (findsIndividuals() ? " with embeddings" : "");
+        String identity = summary.digest() + (findsIndividuals() ? " with colours" : "");
         StepKey key = PredictStep.key(keys.video(), chunk, config, identity);
         return inKeyFrames
                 ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
@@ -101,10 +101,11 @@ public final class ModelProposer implements Proposer {
     /** A trained model has learned what belongs to one object, so two of its instances are never parts. */
     @Override
     public TrackingRules tracking() {
+        int count = all.fixed().count();
         if (findsIndividuals()) {
-            return TrackingRules.INDIVIDUALS;
+            return TrackingRules.INDIVIDUALS.dividing().counting(count);
         }
-        return inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME;
+        return (inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME).counting(count);
     }
 
     @Override
@@ -134,7 +135,9 @@ public final class ModelProposer implements Proposer {
     /** Makes the final masks at once, since to decode every frame again would take half as long as such a small model. */
     private static FrameObjects withEmbeddings(FrameObjects found, RgbImage image, VideoInfo video) {
         List<FrameObject> objects = found.objects().stream()
-                .map(object -> Appearance.describe(object, object.mask(), image, video))
+                .map(object -> object.with(
+                        null, object.category(), Blob.of(object.mask(), image).appearance()))
+                .map(object -> object.resized(video.width(), video.height()))
                 .toList();
         return new FrameObjects(found.frame(), video.width(), video.height(), objects);
     }

@@ -28,10 +28,12 @@ import io.flowcut.activities.segment.sam.ClickTracker;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.IdentityAnchors;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PromptsConfig;
@@ -39,8 +41,10 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -136,12 +140,46 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
             if (config.prompts().labels().isEmpty()) {
                 return found;
             }
-            List<Track> given = JsonLines.read(host.store(), StoredJson.require(host.store(), key), Track.class);
+            List<Track> given = given(keys, host);
             try (VideoPrompts prompts = VideoPrompts.ofView(keys.video(), host.store(), progress)) {
                 int lastId = prompts.lastId();
                 return new IdentityAnchors(given, found, id -> id <= lastId).process(spill, () -> frames.finished(0));
             }
         });
+    }
+
+    /** Says where {@link IdentityAnchors} has not taken the given numbers for identities. */
+    @Override
+    public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
+        Map<Integer, Track> numbered = new HashMap<>();
+        given(keys, host).stream()
+                .filter(track -> track.masks().size() > 1)
+                .forEach(track -> numbered.put(track.id(), track));
+        if (!numbered.isEmpty()) {
+            VideoTracks.forEach(host.store(), tracks, progress, track -> {
+                Track own = numbered.get(track.id());
+                if (own != null && hasAllMasks(track, own)) {
+                    numbered.remove(track.id());
+                }
+            });
+        }
+        return numbered.isEmpty()
+                ? video
+                : video.withWarning(
+                        "the same number in two labelled frames often belongs to objects that never meet, so the"
+                                + " numbers were taken to hold for one frame alone. If they are identities, correct the tracks in the review");
+    }
+
+    private static boolean hasAllMasks(Track finished, Track given) {
+        return given.masks().stream()
+                .allMatch(mask -> TrackMask.at(finished.masks(), mask.frame())
+                        .filter(own -> own.mask().equals(mask.mask()))
+                        .isPresent());
+    }
+
+    private List<Track> given(VideoKeys keys, Host host) {
+        ArtifactRef stored = StoredJson.require(host.store(), key(keys, keys.wholeVideo()));
+        return JsonLines.read(host.store(), stored, Track.class);
     }
 
     private StepStats segment(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {

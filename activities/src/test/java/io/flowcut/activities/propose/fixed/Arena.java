@@ -3,17 +3,21 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.propose.fixed.FixedShot.Counts;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.shots.PartWriter;
+import io.flowcut.activities.track.ObjectCount;
+import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.track.Tracks;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -81,36 +85,35 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
                 : FixedCamera.Verdict.NOTHING;
     }
 
-    static Counts counted(int count) {
-        return new Counts(count, List.of(Rle.full(SIZE.width(), SIZE.height())));
+    static ObjectCount counted(int count) {
+        return new ObjectCount(count, List.of());
     }
 
-    /** By identity and frame, what is found. */
-    Map<Integer, NavigableMap<Integer, FrameObject>> tracks(Counts counts, boolean movingOnly) {
+    /** By track and frame, what the tracker makes of the objects that are found. */
+    Map<Integer, NavigableMap<Integer, TrackMask>> tracks(ObjectCount count, boolean movingOnly) {
         FixedShot finder =
-                new FixedShot(Scene.of(shot(), SIZE, this::read), shot(), SIZE, counts, movingOnly, this::read);
-        Map<Integer, NavigableMap<Integer, FrameObject>> tracks = new TreeMap<>();
+                new FixedShot(Scene.of(shot(), SIZE, this::read), shot(), SIZE, count, movingOnly, this::read);
+        List<FrameObjects> objects = new ArrayList<>();
         FixedShot.Checkpoint checkpoint = finder.start();
         for (FrameRange part : PartWriter.parts(shot())) {
             FixedShot.Found found = finder.process(part, checkpoint);
             checkpoint = found.next();
-            found.frames()
-                    .forEach(frame -> frame.objects()
-                            .forEach(object -> tracks.computeIfAbsent(
-                                            Objects.requireNonNull(object.identity())
-                                                    .number(),
-                                            number -> new TreeMap<>())
-                                    .put(frame.frame(), object)));
+            objects.addAll(found.frames());
+        }
+        Map<Integer, NavigableMap<Integer, TrackMask>> tracks = new TreeMap<>();
+        for (Track track : Tracks.of(objects, TrackingRules.INDIVIDUALS, count)) {
+            tracks.put(track.id(), new TreeMap<>());
+            track.masks().forEach(mask -> tracks.get(track.id()).put(mask.frame(), mask));
         }
         return tracks;
     }
 
-    Map<Integer, NavigableMap<Integer, FrameObject>> tracks() {
+    Map<Integer, NavigableMap<Integer, TrackMask>> tracks() {
         return tracks(counted(0), false);
     }
 
     /** The mean IoU of an animal with the one track that fits it best. */
-    double iou(int animal, Map<Integer, NavigableMap<Integer, FrameObject>> tracks) {
+    double iou(int animal, Map<Integer, NavigableMap<Integer, TrackMask>> tracks) {
         List<Rle> truth = IntStream.range(0, frames)
                 .mapToObj(t -> animals.apply(t).get(animal).mask())
                 .toList();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.propose.fixed.Arena.Animal;
 import io.flowcut.activities.propose.fixed.Arena.Floor;
-import io.flowcut.activities.propose.fixed.FixedShot.Counts;
+import io.flowcut.activities.track.ObjectCount;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,7 +148,7 @@ class FixedShotTest {
         assertThat(arena.tracks(Arena.counted(2), false).values())
                 .hasSize(2)
                 .allSatisfy(track -> assertThat(
-                                track.keySet().stream().filter(t -> track.get(t).score() == FixedProposer.DOUBTFUL))
+                                track.keySet().stream().filter(t -> track.get(t).hasDoubt()))
                         .isNotEmpty()
                         .allMatch(t -> Math.abs(t - 20) <= 3));
     }
@@ -183,7 +183,7 @@ class FixedShotTest {
     void eachRegionHasItsOwnCount() {
         Rle left = Rle.full(120, 160).placed(0, 0, 240, 160);
         Arena arena = new Arena(30, Floor.PLAIN, t -> List.of(dark(60, 20 + 4 * t), dark(180, 140 - 4 * t)));
-        var tracks = arena.tracks(new Counts(1, List.of(left, left.inverted())), false);
+        var tracks = arena.tracks(new ObjectCount(1, List.of(left, left.inverted())), false);
         assertThat(tracks.keySet()).containsExactly(1, 2);
         assertThat(List.of(arena.iou(0, tracks), arena.iou(1, tracks))).allMatch(iou -> iou > 0.9);
     }

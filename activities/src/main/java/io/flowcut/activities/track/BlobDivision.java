@@ -1,4 +1,4 @@
-package io.flowcut.activities.propose.fixed;
+package io.flowcut.activities.track;
 
 import io.flowcut.activities.objects.Ellipse;
 import java.util.Arrays;
@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * Divides a blob among the bodies that are expected in it. They are a mixture of Gaussians in place and colour, which expectation
  * maximisation moves and turns. Each keeps its shape and its share of the area, so that none shrinks to the tail of another.
  */
-final class BlobDivision {
+public final class BlobDivision {
     private static final int ROUNDS = 8;
 
     /** The mixture is fitted to about so many pixels of each body, at most. */
@@ -42,11 +42,14 @@ final class BlobDivision {
     /** @param ellipse that of the whole body, of which some may be hidden */
     record Part(Blob pixels, Ellipse ellipse) {}
 
+    /** The parts of a blob that covers several objects whose pixels are known. */
+    public static List<Blob> among(Blob blob, List<Blob> objects) {
+        List<Body> bodies = objects.stream().map(object -> Body.of(object, 0)).toList();
+        return of(blob, bodies).values().stream().map(Part::pixels).toList();
+    }
+
     /** The parts of the bodies that get one, by their places in the list. */
     static Map<Integer, Part> of(Blob blob, List<Body> bodies) {
-        if (bodies.size() < 2) {
-            return bodies.isEmpty() ? Map.of() : Map.of(0, new Part(blob, blob.ellipse()));
-        }
         BlobDivision division = new BlobDivision(blob, bodies);
         for (int round = 0; round < ROUNDS; round++) {
             division.fit();
@@ -95,9 +98,9 @@ final class BlobDivision {
                 moments[body].add(blob.x(pixel), blob.y(pixel), stride * (covered ? 1 : costs[body] / sum));
             }
         }
-        double areas = bodies.stream().mapToDouble(Body::area).sum();
+        double areas = bodies.stream().mapToDouble(Body::recentArea).sum();
         for (int body = 0; body < costs.length; body++) {
-            double due = blob.area() * bodies.get(body).area() / areas;
+            double due = blob.area() * bodies.get(body).recentArea() / areas;
             handicaps[body] += 2 * Math.log((shares[body] + 1) / due);
             if (moments[body].weight() >= FEWEST_PIXELS) {
                 ellipses[body] = ellipses[body].following(moments[body].ellipse());

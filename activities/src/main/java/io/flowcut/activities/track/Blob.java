@@ -1,21 +1,27 @@
-package io.flowcut.activities.propose.fixed;
+package io.flowcut.activities.track;
 
 import com.google.common.primitives.Shorts;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Ellipse;
+import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Pixels of a frame with their colours: one object, or several that touch. Not empty, and immutable. */
-record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse ellipse) {
-    private static final int CHANNELS = PlanarImage.CHANNELS;
+public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse ellipse) {
+    private static final int CHANNELS = 3;
+
+    /** The bins of each channel in an embedding. */
+    private static final int BINS = 8;
 
     private static Blob of(short[] columns, short[] rows, byte[] colours) {
         Box box = Box.between(Shorts.min(columns), Shorts.min(rows), Shorts.max(columns) + 1, Shorts.max(rows) + 1);
@@ -26,22 +32,49 @@ record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse elli
         return new Blob(columns, rows, colours, box, moments.ellipse());
     }
 
-    /** @param mask covers the box; its pixels lie in the frame */
-    static Blob of(Plane mask, Box box, PlanarImage frame) {
+    /**
+     * @param mask covers the box; its pixels lie in the frame
+     * @param frame its red, green and blue planes
+     */
+    public static Blob of(Plane mask, Box box, List<Plane> frame) {
         int[] inside =
                 IntStream.range(0, mask.values().length).filter(mask::has).toArray();
         short[] columns = new short[inside.length];
         short[] rows = new short[inside.length];
         byte[] colours = new byte[CHANNELS * inside.length];
-        int width = frame.size().width();
+        int width = frame.get(0).width();
         for (int i = 0; i < inside.length; i++) {
             columns[i] = (short) (box.left() + inside[i] % box.width());
             rows[i] = (short) (box.top() + inside[i] / box.width());
             for (int channel = 0; channel < CHANNELS; channel++) {
-                colours[CHANNELS * i + channel] = frame.plane(channel).values()[rows[i] * width + columns[i]];
+                colours[CHANNELS * i + channel] = frame.get(channel).values()[rows[i] * width + columns[i]];
             }
         }
         return of(columns, rows, colours);
+    }
+
+    /** The pixels of a mask whose colours are not known. They are all black, so that place alone tells them apart. */
+    static Blob of(Rle mask) {
+        IntStream.Builder inside = IntStream.builder();
+        mask.forEachPixel(inside);
+        int[] pixels = inside.build().toArray();
+        short[] columns = new short[pixels.length];
+        short[] rows = new short[pixels.length];
+        for (int i = 0; i < pixels.length; i++) {
+            columns[i] = (short) (pixels[i] % mask.width());
+            rows[i] = (short) (pixels[i] / mask.width());
+        }
+        return of(columns, rows, new byte[CHANNELS * pixels.length]);
+    }
+
+    /** The pixels of a mask in an image of its size. */
+    public static Blob of(Rle mask, RgbImage image) {
+        Blob blob = of(mask);
+        for (int i = 0; i < blob.area(); i++) {
+            int pixel = blob.y(i) * image.width() + blob.x(i);
+            System.arraycopy(image.pixels(), CHANNELS * pixel, blob.colours, CHANNELS * i, CHANNELS);
+        }
+        return blob;
     }
 
     /** Those of its pixels, by their numbers, that pass a test. */
@@ -58,23 +91,23 @@ record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse elli
         return kept.length == 0 ? Optional.empty() : Optional.of(of(keptColumns, keptRows, keptColours));
     }
 
-    int area() {
+    public int area() {
         return columns.length;
     }
 
-    int x(int pixel) {
+    public int x(int pixel) {
         return columns[pixel];
     }
 
-    int y(int pixel) {
+    public int y(int pixel) {
         return rows[pixel];
     }
 
-    int colour(int pixel, int channel) {
+    public int colour(int pixel, int channel) {
         return colours[CHANNELS * pixel + channel] & 0xff;
     }
 
-    double[] meanColour() {
+    public double[] meanColour() {
         double[] mean = new double[CHANNELS];
         for (int i = 0; i < colours.length; i++) {
             mean[i % CHANNELS] += colours[i] & 0xff;
@@ -93,17 +126,23 @@ record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse elli
         return sum / CHANNELS;
     }
 
-    /** Its mean colour less that of an image at the same place. */
-    double[] offset(PlanarImage ground) {
-        double[] offset = meanColour();
-        for (int channel = 0; channel < CHANNELS; channel++) {
-            offset[channel] -= (double) sum(ground.plane(channel)) / area();
+    /**
+     * An embedding of its colours, which stays the same when the object turns. It holds the roots of a histogram of each channel. A value is shared
+     * between the two nearest bins, so that a small change of light moves little.
+     */
+    public Embedding appearance() {
+        double[] counts = new double[CHANNELS * BINS];
+        for (int i = 0; i < colours.length; i++) {
+            double place = (colours[i] & 0xff) / 256.0 * (BINS - 1);
+            int lower = (int) place;
+            counts[i % CHANNELS * BINS + lower] += 1 - (place - lower);
+            counts[i % CHANNELS * BINS + lower + 1] += place - lower;
         }
-        return offset;
-    }
-
-    static double length(double[] vector) {
-        return Math.sqrt(Arrays.stream(vector).map(value -> value * value).sum());
+        float[] roots = new float[counts.length];
+        for (int bin = 0; bin < roots.length; bin++) {
+            roots[bin] = (float) Math.sqrt(counts[bin]);
+        }
+        return Embedding.of(roots);
     }
 
     /** The distance from a point to its nearest pixel. */
@@ -116,7 +155,7 @@ record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse elli
     }
 
     /** Of a mask, that is the number of its pixels inside. */
-    long sum(Plane plane) {
+    public long sum(Plane plane) {
         long sum = 0;
         for (int i = 0; i < area(); i++) {
             sum += plane.at(rows[i] * plane.width() + columns[i]);
@@ -124,14 +163,14 @@ record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse elli
         return sum;
     }
 
-    void paint(Plane plane, int value) {
+    public void paint(Plane plane, int value) {
         for (int i = 0; i < area(); i++) {
             plane.values()[rows[i] * plane.width() + columns[i]] = (byte) value;
         }
     }
 
     /** Its mask in a frame that may be larger than its own. The outline is interpolated, and masks that were disjoint stay so. */
-    Rle mask(FrameSize own, FrameSize frame) {
+    public Rle mask(FrameSize own, FrameSize frame) {
         Box padded = box.grown(2, 2);
         float[] inside = new float[(int) padded.area()];
         for (int i = 0; i < area(); i++) {
