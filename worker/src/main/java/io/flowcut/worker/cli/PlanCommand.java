@@ -21,9 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -114,9 +112,7 @@ final class PlanCommand extends BaseCommand {
             }
         }
         Map<String, Object> asGiven = ConfigSchema.values(given);
-        String proposer = given.pipeline().plan().proposers().stream()
-                .map(one -> one.name().toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining(" and "));
+        String proposer = given.pipeline().plan().proposersInWords();
         printf(
                 "objects are proposed by %s, with %s masks%n",
                 proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");

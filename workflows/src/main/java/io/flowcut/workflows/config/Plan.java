@@ -4,6 +4,7 @@ import io.flowcut.workflows.TaskQueues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * What the settings ask for, whatever the video: which proposers, with which networks. Which stages that takes is decided by the plan of each video.
@@ -68,6 +69,13 @@ public record Plan(PipelineConfig config) {
             all.add(own);
         }
         return all;
+    }
+
+    /** Such as {@code prompts and motion}. */
+    public String proposersInWords() {
+        return proposers().stream()
+                .map(one -> one.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(" and "));
     }
 
     /** Whether it makes the labels that a model is to learn from. */

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Probes a video, asks for its plan, and runs that. The methods that are not private are those that {@link ReleasedRun} does in another way. */
+/** Probes a video, asks for its plan, and runs that. {@link ReleasedRun} overrides what earlier releases did in another way. */
 class VideoRun {
     final VideoWorkflowImpl workflow;
     final VideoRequest request;
@@ -45,13 +45,13 @@ class VideoRun {
         if (state.planned().isEmpty()) {
             state = plan(state);
         }
-        show(state);
+        shown = Optional.of(state.plan());
 
         workflow.stage("chunks");
         // Shots are known once the objects were found.
         if (state.shots().isEmpty()) {
             state = findObjects(processChunks(state));
-            show(state);
+            shown = Optional.of(state.plan());
         }
         VideoResult video = match(makeMasks(state));
         return name(video, state).labelledBy(currentPlan());
@@ -192,11 +192,6 @@ class VideoRun {
         return HostRun.onCpu(from.config())
                 .to("Look up which of the chunks " + search.first() + " to " + (search.end() - 1) + " are stored")
                 .findMissing(search);
-    }
-
-    private void show(VideoCheckpoint state) {
-        shown = Optional.of(state.plan());
-        frames = state.info().view().frames();
     }
 
     /** Empty until it is made. */
