@@ -9,14 +9,23 @@ import io.flowcut.activities.objects.FrameObject;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/**
- * A model that FlowCut trained, as a detector of single frames.
- *
- * @param lease closed with this
- * @param finish is applied to each object
- */
-public record TrainedDetector(Lease<InstanceModel> lease, double minScore, UnaryOperator<FrameObject> finish)
-        implements Detector {
+/** A model that FlowCut trained, as a detector of single frames. */
+public final class TrainedDetector implements Detector {
+
+    private final Lease<InstanceModel> lease;
+    private final double minScore;
+    private final UnaryOperator<FrameObject> finish;
+
+    /**
+     * @param lease closed with this
+     * @param finish is applied to each object
+     */
+    public TrainedDetector(Lease<InstanceModel> lease, double minScore, UnaryOperator<FrameObject> finish) {
+        this.lease = lease;
+        this.minScore = minScore;
+        this.finish = finish;
+    }
+
     @Override
     public List<List<FrameObject>> detectAll(List<RgbImage> images) {
         return lease.model().detect(images, minScore).stream()

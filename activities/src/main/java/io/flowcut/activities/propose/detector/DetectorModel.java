@@ -60,7 +60,13 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         return new DetectorModel(card, summary.digest() + " at full size, version 2", List.of(), open);
     }
 
-    private record Cached(Model<Detector> model) implements Detector {
+    private static final class Cached implements Detector {
+
+        private final Model<Detector> model;
+
+        Cached(Model<Detector> model) {
+            this.model = model;
+        }
 
         @Override
         public List<List<FrameObject>> detectAll(List<RgbImage> images) {

@@ -13,17 +13,27 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 
-/**
- * The objects of each frame by a trained model.
- *
- * @param source closed with this, as is the lease
- * @param batch frames that pass through the model at a time
- */
-public record PredictStep<I>(Lease<InstanceModel> lease, Predictor<I> predictor, FrameSource source, int batch)
-        implements FrameStep<I> {
+/** The objects of each frame by a trained model. */
+public final class PredictStep<I> implements FrameStep<I> {
 
     /** To be raised whenever the same model and frames give other objects. */
     private static final int VERSION = 7;
+
+    private final Lease<InstanceModel> lease;
+    private final Predictor<I> predictor;
+    private final FrameSource source;
+    private final int batch;
+
+    /**
+     * @param source closed with this, as is the lease
+     * @param batch frames that pass through the model at a time
+     */
+    public PredictStep(Lease<InstanceModel> lease, Predictor<I> predictor, FrameSource source, int batch) {
+        this.lease = lease;
+        this.predictor = predictor;
+        this.source = source;
+        this.batch = batch;
+    }
 
     public static PredictStep<?> of(
             Lease<InstanceModel> lease, VideoInfo video, PredictionConfig config, FrameSource source) {
@@ -59,6 +69,11 @@ public record PredictStep<I>(Lease<InstanceModel> lease, Predictor<I> predictor,
                 .map(objects -> ProposalCodec.encode(
                         lease.model().width(), lease.model().height(), objects))
                 .toList();
+    }
+
+    @Override
+    public int batch() {
+        return batch;
     }
 
     @Override

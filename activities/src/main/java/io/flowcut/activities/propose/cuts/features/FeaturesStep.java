@@ -11,19 +11,29 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Token features of each frame of a chunk, from its image and its flow. It closes what it is given.
- *
- * @param moving what moves in each frame; empty where the extractor does not {@linkplain NetworkFeatures#asksWhatMoves ask}
- */
-public record FeaturesStep(
-        VideoInfo video, FrameSource source, Records flow, Iterator<MovingTokens> moving, FeatureExtractor extractor)
-        implements FrameStep<FrameContext> {
+/** Token features of each frame of a chunk, from its image and its flow. It closes what it is given. */
+public final class FeaturesStep implements FrameStep<FrameContext> {
     /** Bytes a pixel of a frame in work: images, flow as numbers of four bytes, and the planes of the descriptor. */
     private static final long BYTES_PER_PIXEL = 96;
 
-    public FeaturesStep {
-        video = WorkingFrames.of(video);
+    private final VideoInfo video;
+    private final FrameSource source;
+    private final Records flow;
+    private final Iterator<MovingTokens> moving;
+    private final FeatureExtractor extractor;
+
+    /** @param moving what moves in each frame; empty where the extractor does not {@linkplain NetworkFeatures#asksWhatMoves ask} */
+    public FeaturesStep(
+            VideoInfo video,
+            FrameSource source,
+            Records flow,
+            Iterator<MovingTokens> moving,
+            FeatureExtractor extractor) {
+        this.video = WorkingFrames.of(video);
+        this.source = source;
+        this.flow = flow;
+        this.moving = moving;
+        this.extractor = extractor;
     }
 
     @Override
