@@ -74,6 +74,12 @@ final class Body implements Footprint {
     /** The frames for which it may still be followed inside a mask that it shares. */
     private double credit = Double.POSITIVE_INFINITY;
 
+    /** The frames in a row in which it has shared a mask. */
+    private int sharing;
+
+    /** Whether it was cut from a mask because of the count, and has had none of its own since. */
+    private boolean guessed;
+
     private enum Origin {
         OWN,
         SHARED,
@@ -98,6 +104,7 @@ final class Body implements Footprint {
         this.source = source;
         this.origin = origin;
         touching = origin != Origin.OWN;
+        guessed = origin == Origin.CUT;
         whole = ellipse;
         area = pixels.area();
         colour = pixels.meanColour();
@@ -138,6 +145,7 @@ final class Body implements Footprint {
         velocity[1] = INERTIA * before.velocity[1] + STEP * (ellipse.y() - before.ellipse.y()) / before.frames;
         miss = (1 - NEWEST) * before.miss + NEWEST * before.expected().apart(ellipse) / before.frames;
         credit = before.credit + (origin == Origin.SHARED ? -1 : 1);
+        sharing = origin == Origin.SHARED ? before.sharing + 1 : 0;
         if (origin == Origin.CUT) {
             // The earlier size and shape were those of all together.
             return;
@@ -147,6 +155,7 @@ final class Body implements Footprint {
             ellipse = ellipse.shapedLike(pixels.ellipse()).shapedLike(whole);
         }
         if (origin == Origin.SHARED) {
+            guessed = before.guessed;
             area = before.area;
             colour = before.colour;
             variance = before.variance;
@@ -196,6 +205,14 @@ final class Body implements Footprint {
     /** If it is new, it may be a piece of another one. So it shares a mask only for as many frames as it has had one of its own. */
     void mayBeAPiece() {
         credit = 1;
+    }
+
+    boolean isGuessed() {
+        return guessed;
+    }
+
+    int sharing() {
+        return sharing;
     }
 
     boolean mayShare() {

@@ -26,8 +26,11 @@ record Contacts<T>(FrameLinker<T> linker, int count, double usualArea) {
     /** It must also be larger than each by this factor, or a large object would for ever be divided with a small one that has vanished beside it. */
     private static final double GROWN = 1.1;
 
-    /** The share while fewer objects are seen than the user has counted. One may then cover another. */
+    /** The share while fewer objects are seen than the user has counted. */
     private static final double ROOM_IF_COUNTED = 0.4;
+
+    /** One may then cover another entirely, but only for so many frames: the other may simply not have been found. */
+    private static final int COVERED_FRAMES = 8;
 
     /** Pieces of one object take the room of this share of the usual area, so that they do not stay apart when they meet again. */
     private static final double PIECE = 0.8;
@@ -106,9 +109,13 @@ record Contacts<T>(FrameLinker<T> linker, int count, double usualArea) {
         DoubleSummaryStatistics areas = all.stream()
                 .mapToDouble(one -> Math.max(one.recentArea(), PIECE * usualArea))
                 .summaryStatistics();
-        double room = body.isPart() ? ROOM_TO_STAY : ROOM_TO_MEET;
-        double needed =
-                isMissed ? ROOM_IF_COUNTED * areas.getSum() : Math.max(room * areas.getSum(), GROWN * areas.getMax());
+        if (body.isGuessed()) {
+            // The halves of one large object would always have room in it.
+            return blob.area() > ROOM_TO_MEET * areas.getSum();
+        }
+        double room = isMissed ? ROOM_IF_COUNTED : body.isPart() ? ROOM_TO_STAY : ROOM_TO_MEET;
+        boolean mayBeCovered = isMissed && body.sharing() < COVERED_FRAMES;
+        double needed = Math.max(room * areas.getSum(), mayBeCovered ? 0 : GROWN * areas.getMax());
         return blob.area() > needed && all.stream().allMatch(Body::mayShare);
     }
 

@@ -174,6 +174,7 @@ public final class TrackBuilder {
         }
         double usualArea = Median.of(Stream.concat(
                         bodies.stream(), linker.owners().stream().map(owner -> (Body) linker.expected(owner)))
+                .filter(body -> !body.isGuessed())
                 .mapToDouble(Body::recentArea)
                 .toArray());
         FrameSize size = new FrameSize(masks.width(), masks.height());

@@ -128,6 +128,18 @@ class TrackerTest {
         assertThat(shown(track(kind, 1, 30, objects), objects)).containsExactly(Set.of(1));
     }
 
+    @Test
+    void aCountedObjectThatIsLostBesideAnotherDoesNotGoOnAsHalfOfThat() {
+        IntFunction<List<FrameObject>> objects =
+                t -> t < 10 ? List.of(square(100 + t, 50, 0), square(100 + t, 63, 0)) : List.of(square(100 + t, 50, 0));
+
+        assertThat(track(Kind.INDIVIDUALS, 2, 60, objects))
+                .filteredOn(track -> track.span().end() > 30)
+                .singleElement()
+                .satisfies(
+                        track -> assertThat(track.masks().get(40).mask().area()).isEqualTo(SIDE * SIDE));
+    }
+
     @ParameterizedTest
     @EnumSource
     void twinsThatCrossAreMarkedThereAndNowhereElse(Kind kind) {
