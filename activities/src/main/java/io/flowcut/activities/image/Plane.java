@@ -9,6 +9,7 @@ import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.Rect;
 import org.bytedeco.opencv.opencv_core.Scalar;
 import org.bytedeco.opencv.opencv_core.Size;
 
@@ -24,6 +25,21 @@ public record Plane(int width, int height, byte[] values) {
 
     public int at(int pixel) {
         return values[pixel] & 0xff;
+    }
+
+    /** The value between pixels, by linear interpolation; outside, that of the border. */
+    public double between(double x, double y) {
+        double column = x < 0 ? 0 : x > width - 1 ? width - 1 : x;
+        double row = y < 0 ? 0 : y > height - 1 ? height - 1 : y;
+        double across = column - (int) column;
+        double down = row - (int) row;
+        int pixel = ((int) row) * width + (int) column;
+        double upper = inRow(pixel, across);
+        return down == 0 ? upper : upper + down * (inRow(pixel + width, across) - upper);
+    }
+
+    private double inRow(int pixel, double across) {
+        return across == 0 ? at(pixel) : at(pixel) + across * (at(pixel + 1) - at(pixel));
     }
 
     public boolean has(int pixel) {
@@ -49,7 +65,39 @@ public record Plane(int width, int height, byte[] values) {
     }
 
     public Plane above(double level) {
-        return filtered((in, out) -> opencv_imgproc.threshold(in, out, level, 1, opencv_imgproc.THRESH_BINARY));
+        int highestOutside = (int) Math.floor(level);
+        byte[] mask = new byte[values.length];
+        for (int i = 0; i < mask.length; i++) {
+            mask[i] = (byte) ((highestOutside - at(i)) >>> 31);
+        }
+        return new Plane(width, height, mask);
+    }
+
+    /** The pixels that a mask lacks. */
+    public Plane outside() {
+        byte[] mask = new byte[values.length];
+        for (int i = 0; i < mask.length; i++) {
+            mask[i] = (byte) (values[i] ^ 1);
+        }
+        return new Plane(width, height, mask);
+    }
+
+    /** The mask of the pixels that exceed those of another plane. Of two masks, that is this one without the other. */
+    public Plane above(Plane other) {
+        byte[] mask = new byte[values.length];
+        for (int i = 0; i < mask.length; i++) {
+            mask[i] = (byte) ((other.at(i) - at(i)) >>> 31);
+        }
+        return new Plane(width, height, mask);
+    }
+
+    /** The pixels that two masks share. */
+    public Plane and(Plane other) {
+        byte[] mask = new byte[values.length];
+        for (int i = 0; i < mask.length; i++) {
+            mask[i] = (byte) (values[i] & other.values[i]);
+        }
+        return new Plane(width, height, mask);
     }
 
     public Plane inverted() {
@@ -67,8 +115,10 @@ public record Plane(int width, int height, byte[] values) {
         }
     }
 
-    public Plane median(int radius) {
-        return filtered((in, out) -> opencv_imgproc.medianBlur(in, out, 2 * radius + 1));
+    public Plane halved() {
+        try (Mat in = mat()) {
+            return of(PlaneFilter.resize(in, width / 2, height / 2, opencv_imgproc.INTER_AREA));
+        }
     }
 
     /** The largest value in a square around each pixel. */
@@ -106,13 +156,54 @@ public record Plane(int width, int height, byte[] values) {
         }
     }
 
-    public Plane shifted(double x, double y) {
-        try (DoublePointer numbers = new DoublePointer(1, 0, x, 0, 1, y);
+    /**
+     * Moved by an affine map, in front of another plane.
+     *
+     * @param matrix 2 x 3, row by row
+     */
+    public Plane warpedOnto(Plane behind, double[] matrix) {
+        try (DoublePointer numbers = new DoublePointer(matrix);
                 Mat map = new Mat(2, 3, opencv_core.CV_64F, numbers);
                 Size size = new Size(width, height);
-                Scalar none = new Scalar()) {
-            return filtered((in, out) -> opencv_imgproc.warpAffine(
-                    in, out, map, size, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_REPLICATE, none));
+                Scalar none = new Scalar();
+                Mat in = mat();
+                Mat out = behind.mat()) {
+            opencv_imgproc.warpAffine(
+                    in, out, map, size, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_TRANSPARENT, none);
+            return of(out);
+        }
+    }
+
+    /** The same with the values of another plane inside a mask. */
+    public Plane with(Plane other, Plane mask) {
+        try (Mat out = mat();
+                Mat others = other.mat();
+                Mat where = mask.mat()) {
+            others.copyTo(out, where);
+            return of(out);
+        }
+    }
+
+    /** The sum of the values in a mask. */
+    public double sum(Plane mask) {
+        long sum = 0;
+        for (int i = 0; i < values.length; i++) {
+            sum += (long) at(i) * mask.values[i];
+        }
+        return (double) sum;
+    }
+
+    public int largest() {
+        try (Mat in = mat()) {
+            return (int) opencv_core.norm(in, opencv_core.NORM_INF, null);
+        }
+    }
+
+    /** The box around the pixels of a mask. */
+    public Box bounds() {
+        try (Mat in = mat();
+                Rect around = opencv_imgproc.boundingRect(in)) {
+            return new Box(around.x(), around.y(), around.width(), around.height());
         }
     }
 

@@ -43,6 +43,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
         stages.addAll(declared(stage -> stage.scope() == Scope.CHUNK));
         stages.add(objects());
         stages.addAll(declared(stage -> stage.scope() == Scope.VIDEO && !stage.is(Step.OBJECTS)));
+        stages.addAll(declared(stage -> stage.scope() == Scope.PART));
 
         List<String> matched = new ArrayList<>(flow);
         matched.add(Step.OBJECTS.label());
@@ -75,7 +76,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
                 .filter(wanted)
                 .map(stage -> {
                     Stream<String> shots =
-                            stage.scope() == Scope.VIDEO ? Stream.of(Step.OBJECTS.label()) : Stream.empty();
+                            stage.scope() == Scope.CHUNK ? Stream.empty() : Stream.of(Step.OBJECTS.label());
                     List<String> inputs =
                             Stream.concat(stage.inputs().stream(), shots).toList();
                     return new VideoPlan.Stage(

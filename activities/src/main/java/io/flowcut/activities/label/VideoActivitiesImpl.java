@@ -72,9 +72,12 @@ public final class VideoActivitiesImpl implements VideoActivities {
     public ChunksMissing findMissing(ChunkSearch search) {
         return VideoSteps.call(search.video(), progress -> {
             VideoWork work = VideoWork.of(search.video(), search.config(), networks);
-            Function<FrameRange, Stream<StepKey>> needed = search.refined() ? work::masks : work::ofFirstPass;
-            List<FrameRange> chunks =
-                    search.refined() ? work.keys().windows() : work.keys().chunks();
+            Function<FrameRange, Stream<StepKey>> needed = search.parts()
+                    ? part -> work.results(Scope.PART, part)
+                    : search.refined() ? work::masks : work::ofFirstPass;
+            List<FrameRange> chunks = search.parts()
+                    ? work.keys().parts()
+                    : search.refined() ? work.keys().windows() : work.keys().chunks();
             // Side by side, for each question may be a call to an object store.
             List<Integer> missing = IntStream.range(search.first(), search.end())
                     .parallel()

@@ -97,9 +97,14 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
     Stream<StepKey> ofFirstPass(FrameRange chunk) {
         return Stream.concat(
                 keys.hasFlow() ? Stream.of(keys.coarseFlow(chunk), keys.tokens(chunk)) : Stream.empty(),
-                stages().stream()
-                        .filter(stage -> stage.scope() == Scope.CHUNK)
-                        .flatMap(stage -> stage.lastResult(keys, chunk).stream()));
+                results(Scope.CHUNK, chunk));
+    }
+
+    /** What the stages of a scope leave in the store of its frames. */
+    Stream<StepKey> results(Scope scope, FrameRange frames) {
+        return stages().stream()
+                .filter(stage -> stage.scope() == scope)
+                .flatMap(stage -> stage.lastResult(keys, frames).stream());
     }
 
     /** The final masks that begin in a window. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param identity null where the matching has to find it
  * @param category the name of its class; null where it has none
  * @param embedding its appearance; null where the proposer gives none
+ * @param stirring how plainly its pixels have changed over the last frames, in [0, 1]; 0 where the proposer does not measure that
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FrameObject(
@@ -28,12 +29,26 @@ public record FrameObject(
         ColourHistogram colours,
         @Nullable Identity identity,
         @Nullable String category,
-        @Nullable Embedding embedding) {
+        @Nullable Embedding embedding,
+
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        float stirring) {
 
     public FrameObject {
         if (!(score >= 0 && score <= 1)) {
             throw new IllegalArgumentException("score must be in [0, 1]: " + score);
         }
+    }
+
+    public FrameObject(
+            Rle mask,
+            boolean boxOnly,
+            double score,
+            ColourHistogram colours,
+            @Nullable Identity identity,
+            @Nullable String category,
+            @Nullable Embedding embedding) {
+        this(mask, boxOnly, score, colours, identity, category, embedding, 0);
     }
 
     public FrameObject(Rle mask, double score) {
@@ -52,11 +67,15 @@ public record FrameObject(
 
     /** The same with what else is known of it. */
     public FrameObject with(@Nullable Identity identity, @Nullable String category, @Nullable Embedding embedding) {
-        return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding);
+        return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding, stirring);
     }
 
     public FrameObject with(Rle other) {
-        return new FrameObject(other, boxOnly, score, colours, identity, category, embedding);
+        return new FrameObject(other, boxOnly, score, colours, identity, category, embedding, stirring);
+    }
+
+    public FrameObject stirringBy(double measured) {
+        return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding, (float) measured);
     }
 
     public FrameObject resized(int width, int height) {

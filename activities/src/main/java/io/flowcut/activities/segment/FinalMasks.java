@@ -10,15 +10,28 @@ import io.flowcut.workflows.video.StepStats;
 import java.util.List;
 
 /** The segmenter of a proposer that stores its final masks itself, for every frame. */
-public record FinalMasks() implements Segmenter {
+public enum FinalMasks implements Segmenter {
+    BY_CHUNK,
+    BY_PART;
+
     @Override
-    public List<Record> settings() {
-        return List.of();
+    public boolean storesChunks() {
+        return this == BY_CHUNK;
+    }
+
+    @Override
+    public List<FrameRange> units(VideoKeys keys) {
+        return storesChunks() ? keys.chunks() : keys.parts();
     }
 
     /** None is left to make. */
     @Override
     public List<FrameRange> units(VideoKeys keys, FrameRange window) {
+        return List.of();
+    }
+
+    @Override
+    public List<Record> settings() {
         return List.of();
     }
 

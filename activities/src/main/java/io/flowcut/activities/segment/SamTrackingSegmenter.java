@@ -122,7 +122,14 @@ record SamTrackingSegmenter(
         long bytes = KEPT_BYTES + 3L * window.size() * pixels;
         Function<IntConsumer, List<byte[]>> segmenting = finished -> segment(proposals, window, host, finished);
         return host.runner()
-                .runWhole(key(proposals, window), window, bytes, segmenting, host.store(), progress)
+                .runWhole(
+                        key(proposals, window),
+                        window,
+                        bytes,
+                        "calls of the network",
+                        segmenting,
+                        host.store(),
+                        progress)
                 .as(Step.CRF.label())
                 .plus(StepStats.timed(Step.CRF.label(), refining));
     }

@@ -67,9 +67,17 @@ public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator
 
     /** The frames whose masks one activity makes, in order: chunks, or the longer windows through which SAM tracks. */
     public List<FrameRange> windows() {
-        ChunkConfig windows = config.plan().windows(video.frames());
+        return cut(config.plan().windows(video.frames()));
+    }
+
+    /** The frames that one activity of a stage by parts works on, in order. */
+    public List<FrameRange> parts() {
+        return cut(config.chunk().parts(video.frames()));
+    }
+
+    private List<FrameRange> cut(ChunkConfig into) {
         return new ComputedList<>(
-                windows.chunks(video.frames()), i -> FrameRange.ofChunk(i, windows.frames(), video.frames()));
+                into.chunks(video.frames()), i -> FrameRange.ofChunk(i, into.frames(), video.frames()));
     }
 
     /** Reads a step's records of the video, from a frame on. */

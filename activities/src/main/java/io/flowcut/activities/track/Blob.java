@@ -37,17 +37,22 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
      * @param frame its red, green and blue planes
      */
     public static Blob of(Plane mask, Box box, List<Plane> frame) {
-        int[] inside =
-                IntStream.range(0, mask.values().length).filter(mask::has).toArray();
-        short[] columns = new short[inside.length];
-        short[] rows = new short[inside.length];
-        byte[] colours = new byte[CHANNELS * inside.length];
-        int width = frame.get(0).width();
-        for (int i = 0; i < inside.length; i++) {
-            columns[i] = (short) (box.left() + inside[i] % box.width());
-            rows[i] = (short) (box.top() + inside[i] / box.width());
-            for (int channel = 0; channel < CHANNELS; channel++) {
-                colours[CHANNELS * i + channel] = frame.get(channel).values()[rows[i] * width + columns[i]];
+        int area = (int) mask.sum(mask);
+        short[] columns = new short[area];
+        short[] rows = new short[area];
+        for (int y = box.top(), pixel = 0, i = 0; y < box.bottom(); y++) {
+            for (int x = box.left(); x < box.right(); x++) {
+                if (mask.has(pixel++)) {
+                    columns[i] = (short) x;
+                    rows[i++] = (short) y;
+                }
+            }
+        }
+        byte[] colours = new byte[CHANNELS * area];
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            Plane plane = frame.get(channel);
+            for (int i = 0; i < area; i++) {
+                colours[CHANNELS * i + channel] = plane.values()[rows[i] * plane.width() + columns[i]];
             }
         }
         return of(columns, rows, colours);
@@ -109,10 +114,13 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
 
     public double[] meanColour() {
         double[] mean = new double[CHANNELS];
-        for (int i = 0; i < colours.length; i++) {
-            mean[i % CHANNELS] += colours[i] & 0xff;
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            long sum = 0;
+            for (int i = channel; i < colours.length; i += CHANNELS) {
+                sum += colours[i] & 0xff;
+            }
+            mean[channel] = (double) sum / area();
         }
-        Arrays.setAll(mean, channel -> mean[channel] / area());
         return mean;
     }
 
@@ -149,7 +157,10 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
     double gap(double x, double y) {
         double least = Double.POSITIVE_INFINITY;
         for (int i = 0; i < area(); i++) {
-            least = Math.min(least, (columns[i] - x) * (columns[i] - x) + (rows[i] - y) * (rows[i] - y));
+            double squares = (columns[i] - x) * (columns[i] - x) + (rows[i] - y) * (rows[i] - y);
+            if (squares < least) {
+                least = squares;
+            }
         }
         return Math.sqrt(least);
     }
@@ -180,11 +191,15 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
         double down = (double) frame.height() / own.height();
         Box large = box.scaled(across, down);
         BinaryMask mask = BinaryMask.empty(large.width(), large.height());
+        double[] places = new double[large.width()];
+        Arrays.setAll(
+                places,
+                column -> Math.max(0, Math.min(own.width() - 1, (large.left() + column + 0.5) / across - 0.5))
+                        - padded.left());
         for (int row = 0, i = 0; row < large.height(); row++) {
             double y = Math.max(0, Math.min(own.height() - 1, (large.top() + row + 0.5) / down - 0.5)) - padded.top();
             for (int column = 0; column < large.width(); column++, i++) {
-                double x = Math.max(0, Math.min(own.width() - 1, (large.left() + column + 0.5) / across - 0.5))
-                        - padded.left();
+                double x = places[column];
                 int at = ((int) y) * padded.width() + (int) x;
                 int below = at + padded.width();
                 double upper = inside[at] + (x - (int) x) * (inside[at + 1] - inside[at]);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 public record BlobSeparation(int count, double usualArea) {
     /** A blob below this share of the usual area is a new object only if no other is near: it may be a wing or a shadow. */
-    public static final double SMALL = 0.4;
+    private static final double SMALL = 0.4;
 
     /** Frames for which an object that is not seen is still expected. */
     private static final int MAX_GAP = 10;
@@ -25,30 +25,38 @@ public record BlobSeparation(int count, double usualArea) {
     /**
      * An object in one frame.
      *
+     * @param blob the index of the blob that it is, or is a part of
      * @param alone whether it touches no other
      */
-    public record Sighting(int frame, Blob pixels, boolean alone) {}
+    public record Sighting(int frame, int blob, Blob pixels, boolean alone) {}
 
     /**
      * The objects in the blobs of each frame. Each list has the sightings of one, for as long as it could be followed, by which a proposer can tell
      * noise from objects.
      */
     public List<List<Sighting>> process(List<List<Blob>> frames) {
-        List<List<Blob>> divided = new ArrayList<>();
-        frames.forEach(blobs -> divided.add(new ArrayList<>()));
-        for (List<Sighting> object : follow(Lists.reverse(frames), /* all= */ true)) {
-            object.forEach(seen -> divided.get(frames.size() - 1 - seen.frame()).add(seen.pixels()));
+        List<List<Sighting>> whole = new ArrayList<>();
+        List<List<Sighting>> divided = new ArrayList<>();
+        for (List<Blob> blobs : frames) {
+            int frame = whole.size();
+            whole.add(IntStream.range(0, blobs.size())
+                    .mapToObj(i -> new Sighting(frame, i, blobs.get(i), /* alone= */ true))
+                    .toList());
+            divided.add(new ArrayList<>());
+        }
+        for (List<Sighting> object : follow(Lists.reverse(whole), /* all= */ true)) {
+            object.forEach(seen -> divided.get(seen.frame()).add(seen));
         }
         return follow(divided, /* all= */ false);
     }
 
     /** @param all whether the blobs that begin no object are kept, each by itself */
-    private List<List<Sighting>> follow(List<List<Blob>> frames, boolean all) {
+    private List<List<Sighting>> follow(List<List<Sighting>> frames, boolean all) {
         List<List<Sighting>> objects = new ArrayList<>();
         FrameLinker<Integer> linker = new FrameLinker<>(MAX_GAP);
         Contacts<Integer> contacts = new Contacts<>(linker, count, usualArea);
-        for (int frame = 0; frame < frames.size(); frame++) {
-            List<Blob> blobs = frames.get(frame);
+        for (List<Sighting> frame : frames) {
+            List<Blob> blobs = frame.stream().map(Sighting::pixels).toList();
             linker.advance(Optional.empty(), Optional.empty());
             List<Body> found = IntStream.range(0, blobs.size())
                     .mapToObj(i -> Body.of(blobs.get(i), i))
@@ -61,7 +69,8 @@ public record BlobSeparation(int count, double usualArea) {
                     if (number == objects.size()) {
                         objects.add(new ArrayList<>());
                     }
-                    objects.get(number).add(new Sighting(frame, body.pixels(), body.isAlone()));
+                    Sighting source = frame.get(body.index());
+                    objects.get(number).add(new Sighting(source.frame(), source.blob(), body.pixels(), body.isAlone()));
                     if (followed) {
                         linker.link(number, body);
                     }

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
@@ -57,6 +56,9 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     private static final double LIMB = 0.6;
 
     private static final double ATTACHED = 0.7;
+    /** A blob that roams over so many of its diameters is an animal, and what parts from it is its reflection or another one. */
+    private static final double ROAMING = 5;
+
     private static final int SAMPLES = 16;
 
     private Divisions(List<Track> tracks) {
@@ -64,8 +66,8 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     }
 
     /** The tracks of a shot, with their parents. */
-    static List<Track> process(List<Track> tracks, MaskSpill spill, Runnable alive) {
-        return new Divisions(new Divisions(tracks).rejoined(spill, alive)).divided(spill, alive);
+    static List<Track> process(List<Track> tracks, TrackingRules rules, MaskSpill spill, Runnable alive) {
+        return new Divisions(new Divisions(tracks).rejoined(spill, alive)).divided(rules, spill, alive);
     }
 
     private List<Track> rejoined(MaskSpill spill, Runnable alive) {
@@ -83,7 +85,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
         return first.span().end() - part.span().first() <= BRIEF && endsIn(first, partLasts ? part : whole);
     }
 
-    private List<Track> divided(MaskSpill spill, Runnable alive) {
+    private List<Track> divided(TrackingRules rules, MaskSpill spill, Runnable alive) {
         // For each track, the numbers of its pieces from a frame on.
         Map<Integer, NavigableMap<Integer, Integer>> pieces = new HashMap<>();
         IntBinaryOperator piece = (id, frame) -> Optional.ofNullable(pieces.get(id))
@@ -93,7 +95,10 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
         Map<Integer, Integer> parents = new HashMap<>();
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
         for (Track child : inOrder()) {
-            Optional<Seen<Track>> origin = origin(child).filter(one -> divides(one, child) && !isPair(one, child));
+            Optional<Seen<Track>> origin = origin(child)
+                    .filter(one -> divides(one, child) && !isPair(one, child))
+                    .filter(one -> !rules.needsEvidence()
+                            || Fragment.Course.of(one.track().masks()).range() < ROAMING);
             if (origin.isEmpty()) {
                 continue;
             }
@@ -137,8 +142,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
             return Optional.empty();
         }
         FrameRange span = limb.span();
-        List<TrackMask> all = limb.masks();
-        List<TrackMask> samples = new ComputedList<>(SAMPLES, i -> all.get((int) ((long) i * all.size() / SAMPLES)));
+        List<TrackMask> samples = Fragment.sample(limb.masks(), SAMPLES);
         Stream<Track> touched = samples.stream().flatMap(mask -> onlyNeighbour(limb, mask).stream());
         return onlyNeighbour(limb, first)
                 .filter(body -> body.className().equals(limb.className()))

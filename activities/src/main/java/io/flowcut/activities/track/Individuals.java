@@ -1,7 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.storage.ComputedList;
-import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.MaskSpill;
@@ -35,37 +33,9 @@ final class Individuals {
     /** A choice is doubtful if another one costs less than this more. */
     private static final double SURE = 1;
 
-    /** The masks of a fragment that its size and its path are measured on. */
-    private static final int SAMPLES = 32;
-
     private final int count;
     private final MaskSpill spill;
     private final List<Individual> known = new ArrayList<>();
-
-    /** A track that is one individual or none. */
-    record Fragment(Track track, Traits traits) {
-        private int first() {
-            return track.span().first();
-        }
-
-        private List<Rle> samples() {
-            List<TrackMask> all = track.masks();
-            return new ComputedList<>(
-                    SAMPLES,
-                    i -> all.get((int) ((long) i * all.size() / SAMPLES)).mask());
-        }
-
-        private double area() {
-            return Median.of(samples().stream().mapToDouble(Rle::area).toArray());
-        }
-
-        /** Whether it gets further from its first place than its own size. */
-        private boolean travels() {
-            Ellipse start = Ellipse.of(samples().get(0));
-            double size = Math.sqrt(area());
-            return samples().stream().anyMatch(mask -> Ellipse.of(mask).apart(start) > size);
-        }
-    }
 
     private final class Individual {
         private final MaskSpill.Builder masks = spill.builder();
@@ -121,7 +91,10 @@ final class Individuals {
     /** At most so many tracks. */
     static List<Track> of(List<Fragment> fragments, int count, MaskSpill spill) {
         Individuals individuals = new Individuals(count, spill);
-        individuals.withoutSurplus(fragments).stream()
+        List<Fragment> pieces = fragments.stream()
+                .flatMap(one -> one.wayAndRest(spill).stream())
+                .toList();
+        individuals.withoutSurplus(pieces).stream()
                 .collect(Collectors.groupingBy(Fragment::first, TreeMap::new, Collectors.toList()))
                 .forEach(individuals::identify);
         return IntStream.range(0, individuals.known.size())
@@ -150,13 +123,12 @@ final class Individuals {
                     end = t + 1;
                 }
             }
-            List<TrackMask> all = track.masks();
-            MaskSpill.Builder masks = spill.builder();
-            all.subList(TrackMask.before(all, from), TrackMask.before(all, end)).forEach(masks::add);
-            if (masks.size() > 0) {
-                Track part = new Track(track.id(), track.score(), masks.build(), track.named());
-                IntStream.range(part.span().first(), part.span().end()).forEach(t -> taken[t]++);
-                kept.add(new Fragment(part, one.traits()));
+            int firstMask = TrackMask.before(track.masks(), from);
+            int endMask = TrackMask.before(track.masks(), end);
+            if (firstMask < endMask) {
+                Fragment part = one.part(firstMask, endMask, spill);
+                IntStream.range(part.first(), part.track().span().end()).forEach(t -> taken[t]++);
+                kept.add(part);
             }
         }
         return kept;
@@ -167,13 +139,13 @@ final class Individuals {
         double logarithms = 0;
         double masks = 0;
         for (Fragment one : fragments) {
-            logarithms += Math.log(one.area()) * one.track().masks().size();
+            logarithms += Math.log(one.course().area()) * one.track().masks().size();
             masks += one.track().masks().size();
         }
         double usualArea = Math.exp(logarithms / masks);
         IdentityHashMap<Fragment, Double> weights = new IdentityHashMap<>();
         for (Fragment one : fragments) {
-            double size = Math.min(1, one.area() / usualArea);
+            double size = Math.min(1, one.course().area() / usualArea);
             weights.put(one, one.track().masks().size() * one.track().score() * size * (one.travels() ? 2 : 1));
         }
         return fragments.stream()

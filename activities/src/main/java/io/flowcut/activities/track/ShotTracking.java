@@ -126,7 +126,7 @@ final class ShotTracking implements AutoCloseable {
         });
 
         if (rules.findsDivisions()) {
-            List<Track> related = inWhole(Divisions.process(tracks, spill, () -> filled.finished(0)), shot);
+            List<Track> related = inWhole(Divisions.process(tracks, rules, spill, () -> filled.finished(0)), shot);
             found.addAll(related);
             families.add(related);
             return;

@@ -64,7 +64,7 @@ public final class TrackBuilder {
     private final Crossings crossings;
     private final TrackletLinker joiner;
     private final List<Tracklet> tracklets = new ArrayList<>();
-    private final List<Individuals.Fragment> finished = new ArrayList<>();
+    private final List<Fragment> finished = new ArrayList<>();
     private final Map<Identity, Tracklet> identified = new HashMap<>();
     private final NavigableMap<Integer, Homography> camera = new TreeMap<>();
     private int frames;
@@ -183,7 +183,8 @@ public final class TrackBuilder {
             FrameObject object = masks.objects().get(one.body().index());
             if (one.body().isPart()) {
                 object = new FrameObject(one.body().pixels().mask(size, size), MERGED * object.score())
-                        .with(null, object.category(), object.embedding());
+                        .with(null, object.category(), object.embedding())
+                        .stirringBy(object.stirring());
             }
             found.add(new Found(object, one.body(), one.owner()));
         }
@@ -209,10 +210,10 @@ public final class TrackBuilder {
                 continue;
             }
             // A shot that goes on asks for no fewer frames.
-            double score = one.score(rules.scorePower());
+            double score = rules.needsEvidence() ? one.meanMaskScore() : one.score(rules.scorePower());
             if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
                 Track track = new Track(finished.size() + 1, score, one.masks(), one.named());
-                finished.add(new Individuals.Fragment(track, one.settledTraits()));
+                finished.add(new Fragment(track, one.settledTraits(), one.settledStirring()));
             }
             one.sightings().clear();
         }
@@ -226,7 +227,7 @@ public final class TrackBuilder {
             case KEY_FRAMES -> tracklet.bestMaskScore() >= CONFIDENT;
             // Over all frames, most false objects would be confident once.
             case INDIVIDUALS -> tracklet.meanMaskScore() >= CONFIDENT;
-            case EVERY_FRAME, PROMPTS -> true;
+            case EVERY_FRAME, PROMPTS, BLOBS -> true;
         };
     }
 
@@ -239,10 +240,14 @@ public final class TrackBuilder {
         link(frames);
         settle(frames);
         finished.removeIf(one -> one.track().masks().size() < fewestFrames());
+        List<Fragment> kept = (rules.needsEvidence() ? TrackEvidence.scored(finished, frames) : finished)
+                .stream()
+                        .filter(one -> one.track().score() >= config.minTrackScore())
+                        .toList();
         return ranked(
                 rules.count() > 0
-                        ? Individuals.of(finished, rules.count(), spill)
-                        : finished.stream().map(Individuals.Fragment::track).toList());
+                        ? Individuals.of(kept, rules.count(), spill)
+                        : kept.stream().map(Fragment::track).toList());
     }
 
     /** Numbers tracks from the best one on. */

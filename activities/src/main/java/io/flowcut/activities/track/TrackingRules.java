@@ -13,6 +13,7 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
     public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
     public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
     public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
+    public static final TrackingRules BLOBS = of(Input.BLOBS).dividing();
     public static final TrackingRules PROMPTS = of(Input.PROMPTS);
 
     /** What two objects may be where there was one. */
@@ -34,7 +35,9 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
         /** The same from a person, so that none is left out. */
         PROMPTS,
         /** Disjoint masks with every frame as a key frame, of objects that look alike and touch. Several may share a mask. */
-        INDIVIDUALS
+        INDIVIDUALS,
+        /** The same where all that differs from a background was found, so that {@link TrackEvidence} has to tell the objects from the rest. */
+        BLOBS
     }
 
     private static TrackingRules of(Input input) {
@@ -71,7 +74,11 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
     }
 
     public boolean individuals() {
-        return input == Input.INDIVIDUALS;
+        return input == Input.INDIVIDUALS || needsEvidence();
+    }
+
+    boolean needsEvidence() {
+        return input == Input.BLOBS;
     }
 
     public boolean prompts() {

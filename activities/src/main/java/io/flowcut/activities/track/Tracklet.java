@@ -48,10 +48,11 @@ final class Tracklet {
     /** The masks of earlier sightings, which nothing can change any more. They may leave memory. */
     private MaskSpill.Builder settled;
 
-    /** The sums of the scores and of the stabilities of these. */
+    /** The sums of the scores, of the stabilities and of the stirring of these. */
     private double settledScore;
 
     private double settledStability;
+    private double settledStirring;
 
     /** The highest score of these. */
     private double settledBest;
@@ -168,6 +169,7 @@ final class Tracklet {
         settled = hasSettled() ? settled : other.settled;
         settledScore += other.settledScore;
         settledStability += other.settledStability;
+        settledStirring += other.settledStirring;
         settledBest = Math.max(settledBest, other.settledBest);
         settledTraits = settledTraits.with(other.settledTraits);
         identified.addAll(other.identified);
@@ -219,6 +221,7 @@ final class Tracklet {
             settledScore += object.score();
             settledBest = Math.max(settledBest, object.score());
             settledStability += sighting.stability();
+            settledStirring += object.stirring();
         }
         if (keepsTraits) {
             settledTraits = settledTraits.with(old.stream());
@@ -229,6 +232,11 @@ final class Tracklet {
     /** Those of the sightings that have settled. */
     Traits settledTraits() {
         return settledTraits;
+    }
+
+    /** The mean of those that have settled. */
+    double settledStirring() {
+        return settledStirring / settled.size();
     }
 
     boolean hasSettled() {

@@ -86,6 +86,11 @@ record Traits(double frames, Spread area, Spread width, Spread appearance) {
                 appearance.with(later.appearance, share));
     }
 
+    /** The squared distance between the mean appearances, however much these vary; 0 if one is not known. */
+    double colourDistance(Traits other) {
+        return areKnown() && other.areKnown() ? appearance.squares(other.appearance) : 0;
+    }
+
     boolean areKnown() {
         return frames > 0;
     }

@@ -29,7 +29,7 @@ import java.util.stream.StreamSupport;
 public record VideoMatching(ArtifactStore store) {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 21;
+    public static final int VERSION = 22;
 
     /** What is added to the key for each artifact. */
     private static final String CHUNKS = ".chunks";

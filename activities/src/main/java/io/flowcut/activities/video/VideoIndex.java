@@ -16,6 +16,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.IntToDoubleFunction;
@@ -125,8 +126,11 @@ public sealed interface VideoIndex {
         public String digest() {
             Sha256 all = new Sha256();
             files.forEach(frame -> all.text(frame.name()).text(frame.sha256()));
-            if (reading != null) {
-                all.text("upright " + reading.upright() + ", levels " + reading.black() + " to " + reading.white());
+            ImageReading named = reading == null
+                    ? ImageReading.AS_STORED
+                    : Objects.requireNonNullElse(reading.byPercentiles(), reading);
+            if (!named.equals(ImageReading.AS_STORED)) {
+                all.text("upright " + named.upright() + ", levels " + named.black() + " to " + named.white());
             }
             if (page > 0) {
                 all.text("page " + page);

@@ -18,6 +18,6 @@ public final class Tracks {
         VideoMotion still = new VideoMotion(null);
         frames.forEach(frame -> tracking.add(Optional.of(frame), still.next()));
         List<Track> tracks = tracking.finish(still::next);
-        return counting.findsDivisions() ? Divisions.process(tracks, spill, () -> {}) : tracks;
+        return counting.findsDivisions() ? Divisions.process(tracks, counting, spill, () -> {}) : tracks;
     }
 }

@@ -142,7 +142,8 @@ final class PlanCommand extends BaseCommand {
     private static String inWords(VideoPlan.Stage stage) {
         String frames = switch (stage.scope()) {
             case CHUNK -> "for each chunk";
-            case WINDOW -> "for each chunk or window";
+            case PART -> "for each part";
+case WINDOW -> "for each chunk or window";
             case VIDEO -> "for the whole video";
         };
         return frames

@@ -32,6 +32,14 @@ public record ChunkConfig(
         implements Strict {
     public static final ChunkConfig DEFAULT = new ChunkConfig(16, 3, 30, 0);
 
+    private static final int LONGEST_PART = 240;
+
+    /** How a video is cut into parts of about equal length, for work that is fast and gains from seeing many frames. No setting changes them. */
+    public ChunkConfig parts(int videoFrames) {
+        int parts = (videoFrames + LONGEST_PART - 1) / LONGEST_PART;
+        return new ChunkConfig((videoFrames + parts - 1) / parts, parallelism, heartbeatTimeout, maxPreemptions);
+    }
+
     public int chunks(int videoFrames) {
         return (videoFrames + frames - 1) / frames;
     }

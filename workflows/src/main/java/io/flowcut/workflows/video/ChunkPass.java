@@ -157,7 +157,8 @@ final class ChunkPass {
 
     private void lookUp(int chunk) {
         lookedUpTo = Math.min(chunks(), chunk + LOOKED_UP);
-        ChunksMissing found = search.apply(new ChunkSearch(info, config, chunk, lookedUpTo, scope == Scope.WINDOW));
+        ChunksMissing found = search.apply(
+                new ChunkSearch(info, config, chunk, lookedUpTo, scope == Scope.WINDOW, scope == Scope.PART));
         missing.addAll(found.chunks());
         List<String> names = plan.stages(scope).stream().map(Stage::name).toList();
         stored = found.steps().stream()
@@ -184,12 +185,16 @@ final class ChunkPass {
     /** How far the video is, in steps of chunks. A frame that has passed half of its steps counts a half. */
     Progress progress() {
         long steps = activities(scope);
-        long all = activities(Scope.CHUNK) + activities(Scope.WINDOW);
-        long earlier = scope == Scope.CHUNK ? 0 : all - steps;
+        long all = activities(Scope.CHUNK) + activities(Scope.PART) + activities(Scope.WINDOW);
+        long earlier = switch (scope) {
+            case CHUNK -> 0;
+            case PART -> activities(Scope.CHUNK);
+            case WINDOW, VIDEO -> all - steps;
+        };
         // To find the objects of the whole video takes about as long as a step of all chunks; to find its shots
-        // alone does not.
+        // alone does not, nor to sample it.
         int between = plan.stage(Step.OBJECTS)
-                        .filter(stage -> !stage.proposers().isEmpty())
+                        .filter(stage -> !stage.proposers().isEmpty() && activities(Scope.CHUNK) > 0)
                         .isPresent()
                 ? 1
                 : 0;

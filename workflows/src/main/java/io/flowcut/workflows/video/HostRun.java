@@ -52,7 +52,7 @@ final class HostRun {
     private boolean lastResort;
 
     /**
-     * @param chunk a chunk, a window or the whole video
+     * @param chunk a chunk, a part, a window or the whole video
      * @param workflow its pause holds back what has not begun
      * @param stats told of every step, also of those that were done in vain
      */
@@ -80,7 +80,7 @@ final class HostRun {
         return anyHost(ChunkActivities.class, queue, chunk.config());
     }
 
-    /** The steps before objects are found. What is lost from a scratch folder, another host computes again. */
+    /** The steps of a chunk before objects are found, or those of a part. What is lost from a scratch folder, another host computes again. */
     void process(List<Stage> stages) {
         run(() -> runOnHost(stages), e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
     }

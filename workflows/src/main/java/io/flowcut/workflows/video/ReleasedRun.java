@@ -60,7 +60,13 @@ final class ReleasedRun extends VideoRun {
         if (found.better().isPresent() && knew("better settings")) {
             boolean slowMotion = from.info().footage().stride() != 1;
             VideoCheckpoint probed = new VideoCheckpoint(
-                    from.info(), 0, from.stats(), from.startedMillis(), List.of(), Optional.empty());
+                    from.info(),
+                    0,
+                    from.stats(),
+                    from.startedMillis(),
+                    List.of(),
+                    Optional.empty(),
+                    /* inParts= */ false);
             workflow.continueAsNew(request, found.better().get(), slowMotion ? Optional.empty() : Optional.of(probed));
         }
         return found;

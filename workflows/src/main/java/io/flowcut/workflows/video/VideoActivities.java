@@ -18,9 +18,16 @@ public interface VideoActivities {
      * @param first the first of them, from 0
      * @param end index after the last
      * @param refined whether it is about masks at the size of the frame, and not about what is kept of the motion
+     * @param parts whether it is about parts in place of chunks
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record ChunkSearch(VideoInfo video, PipelineConfig config, int first, int end, boolean refined) {}
+    record ChunkSearch(
+            VideoInfo video,
+            PipelineConfig config,
+            int first,
+            int end,
+            boolean refined,
+            @Added boolean parts) {}
 
     /**
      * What a search did not find.

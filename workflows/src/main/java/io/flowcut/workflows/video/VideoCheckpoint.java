@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param shots the first frame of each shot; empty until objects were found in the whole video, after which masks are
  *     refined
  * @param planned empty until the plan is made
+ * @param inParts whether the stages by parts are still to be finished; {@code nextChunk} then counts parts
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoCheckpoint(
@@ -24,7 +25,8 @@ public record VideoCheckpoint(
         List<StepStats> stats,
         long startedMillis,
         List<Integer> shots,
-        @Added Optional<Planned> planned) {
+        @Added Optional<Planned> planned,
+        @Added boolean inParts) {
     public VideoCheckpoint {
         stats = List.copyOf(stats);
         shots = List.copyOf(shots);
@@ -36,11 +38,16 @@ public record VideoCheckpoint(
         // Workers of earlier releases do not tell the time.
         List<StepStats> stats =
                 info.probeSeconds() > 0 ? List.of(StepStats.timed("probe", info.probeSeconds())) : List.of();
-        return new VideoCheckpoint(info.probedIn(0), 0, stats, startedMillis, List.of(), Optional.empty());
+        return new VideoCheckpoint(
+                info.probedIn(0), 0, stats, startedMillis, List.of(), Optional.empty(), /* inParts= */ false);
     }
 
     VideoCheckpoint with(Planned made) {
-        return new VideoCheckpoint(info, nextChunk, stats, startedMillis, shots, Optional.of(made));
+        return new VideoCheckpoint(info, nextChunk, stats, startedMillis, shots, Optional.of(made), inParts);
+    }
+
+    VideoCheckpoint afterParts() {
+        return new VideoCheckpoint(info, 0, stats, startedMillis, shots, planned, /* inParts= */ false);
     }
 
     VideoPlan plan() {

@@ -43,6 +43,9 @@ public record VideoPlan(List<Proposer> proposers, List<Stage> stages) {
         /** Each chunk, side by side with others and before the shots are known. A stage with inputs runs on the host that has them. */
         @JsonProperty("chunk")
         CHUNK,
+        /** Each part of a few hundred frames, side by side with others, when the shots are known. */
+        @JsonProperty("part")
+        PART,
         /** Each chunk when the objects are found, or each of the longer windows through which SAM tracks. */
         @JsonProperty("window")
         WINDOW,

@@ -53,7 +53,7 @@ class VideoRun {
             state = findObjects(processChunks(state));
             shown = Optional.of(state.plan());
         }
-        VideoResult video = match(makeMasks(state));
+        VideoResult video = match(makeMasks(state.inParts() ? processParts(state) : state));
         return name(video, state).labelledBy(currentPlan());
     }
 
@@ -95,7 +95,8 @@ class VideoRun {
         stats.add(found.stats());
         VideoPlan plan = runOpenStages(state.plan(), found, new HostRun(all, workflow, stats::add));
         Optional<Planned> planned = Optional.of(new Planned(plan, state.config()));
-        return new VideoCheckpoint(state.info(), 0, stats, state.startedMillis(), found.shots(), planned);
+        boolean inParts = !plan.stages(Scope.PART).isEmpty();
+        return new VideoCheckpoint(state.info(), 0, stats, state.startedMillis(), found.shots(), planned, inParts);
     }
 
     /** Runs the stages of the whole video whose results are not stored, and returns the plan for its shots. */
@@ -106,6 +107,12 @@ class VideoRun {
                 .filter(found.stages()::contains)
                 .forEach(whole::process);
         return plan;
+    }
+
+    private VideoCheckpoint processParts(VideoCheckpoint state) {
+        List<Stage> stages = state.plan().stages(Scope.PART);
+        ChunkPass.Work onHost = (part, done) -> new HostRun(part, workflow, done).process(stages);
+        return pass(state, Scope.PART, state.config().chunk()::parts, onHost).afterParts();
     }
 
     private VideoCheckpoint makeMasks(VideoCheckpoint state) {
@@ -174,7 +181,13 @@ class VideoRun {
         workflow.show();
         int next = pass.run(work);
         VideoCheckpoint state = new VideoCheckpoint(
-                from.info(), next, pass.stats(), workflow.startedMillis(), from.shots(), from.planned());
+                from.info(),
+                next,
+                pass.stats(),
+                workflow.startedMillis(),
+                from.shots(),
+                from.planned(),
+                from.inParts());
         if (next < pass.chunks()) {
             workflow.continueAsNew(request, request.config(), Optional.of(state));
         }

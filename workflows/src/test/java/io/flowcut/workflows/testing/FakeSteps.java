@@ -69,6 +69,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         }
     }
 
+    private final List<String> partStages = new CopyOnWriteArrayList<>();
     private final List<Call> calls = new CopyOnWriteArrayList<>();
     private final List<Call> finished = new CopyOnWriteArrayList<>();
     private final Set<Integer> moved = ConcurrentHashMap.newKeySet();
@@ -150,6 +151,11 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     public FakeSteps videosIn(String uri, char digit) {
         folder = uri;
         content = String.valueOf(digit).repeat(64);
+        return this;
+    }
+
+    public FakeSteps inParts(String stage) {
+        partStages.add(stage);
         return this;
     }
 
@@ -251,6 +257,8 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         open(config)
                 .forEach(
                         own -> stages.add(new Stage(own.name(), Scope.VIDEO, own.queue(), List.of(), List.of("fake"))));
+        partStages.forEach(
+                name -> stages.add(new Stage(name, Scope.PART, TaskQueues.CPU, List.of("objects"), List.of("fake"))));
         if (!config.fixed().forced()) {
             add.accept(Step.CRF, Scope.WINDOW);
         }

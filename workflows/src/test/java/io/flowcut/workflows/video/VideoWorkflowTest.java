@@ -155,6 +155,41 @@ class VideoWorkflowTest {
     }
 
     @Test
+    void eachPartOfALongRecordingIsAnActivityAndRunsOnceThoughTheWorkflowContinuesAsNew(
+            TestWorkflowEnvironment environment) {
+        VideoRequest request = withoutNetwork(16, 3);
+        steps.frames("v", 400 * 240)
+                .preferring(request.config().with(FixedConfig.WHOLE_VIDEO))
+                .inParts("background");
+        LabellingWorkers.start(environment, steps).video(ID).labelVideo(request);
+
+        assertThat(steps.calls("background"))
+                .hasSize(400)
+                .doesNotHaveDuplicates()
+                .contains("background v 240");
+        assertThat(steps.calls("objects")).hasSize(1);
+        assertThat(environment
+                        .getWorkflowClient()
+                        .fetchHistory(ID)
+                        .getEvents()
+                        .get(0)
+                        .getWorkflowExecutionStartedEventAttributes()
+                        .getContinuedExecutionRunId())
+                .isNotEmpty();
+    }
+
+    @Test
+    void theMasksOfAllChunksAreMadeAfterTheParts(TestWorkflowEnvironment environment) {
+        steps.frames("v", 300).inParts("background");
+        LabellingWorkers.start(environment, steps).video(ID).labelVideo(withoutNetwork(100, 1));
+
+        assertThat(steps.calls())
+                .map(FakeSteps.Call::toString)
+                .containsSubsequence(
+                        "objects v 0", "background v 0", "background v 150", "crf v 0", "crf v 100", "crf v 200");
+    }
+
+    @Test
     void framesThatRepeatTheOneBeforeAreNotWorkedOn(TestWorkflowEnvironment environment) {
         steps.frames("v", 40).distinct("v", 20);
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);

@@ -65,13 +65,15 @@ public record FrameRunner(FrameWorkers workers) {
      * Runs a step that needs all of its frames at once, on the calling thread. It takes too long for a process that is about to end.
      *
      * @param bytes memory that it takes, which is waited for
-     * @param step gives a record for each frame, and tells before each call of its network how many are finished
+     * @param counted what users are told that it does, such as "calls of the network"
+     * @param step gives a record for each frame, and tells before each of these how many are finished
      * @throws FlowCutException as {@link #run}
      */
     public StepStats runWhole(
             StepKey key,
             FrameRange frames,
             long bytes,
+            String counted,
             Function<IntConsumer, List<byte[]>> step,
             RecordStore store,
             StepProgress progress) {
@@ -82,8 +84,7 @@ public record FrameRunner(FrameWorkers workers) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             AtomicLong calls = new AtomicLong();
             List<byte[]> records = step.apply(done -> progress.done(
-                    new StepStats(key.step(), done, 0, time.seconds()),
-                    new Work("calls of the network", calls.incrementAndGet(), 0)));
+                    new StepStats(key.step(), done, 0, time.seconds()), new Work(counted, calls.incrementAndGet(), 0)));
             store.write(key.hex(), out -> {
                 for (byte[] record : records) {
                     Records.append(out, record);

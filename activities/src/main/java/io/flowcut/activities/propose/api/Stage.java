@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * A piece of a proposer's work that one activity does.
  *
  * @param name unique among all proposers; statistics have it too
- * @param scope each chunk after its flow, or the whole video when its shots are known
+ * @param scope each chunk after its flow, or each part or the whole video when its shots are known
  * @param queue the task queue of the workers that may run it
  * @param inputs the stages whose results it reads, apart from the shots
- * @param results the keys of what it leaves in the store for a chunk. It has done a chunk when the last of them is stored
+ * @param results the keys of what it leaves in the store for a chunk, or for a part if that is its scope. It has done that when the last of them is stored
  * @param settings the sections of the settings that it reads, for {@code flowcut plan}
  * @param models what its statistics name
  */

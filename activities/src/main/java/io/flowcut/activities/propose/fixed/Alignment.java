@@ -1,18 +1,16 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.global.opencv_video;
 import org.bytedeco.opencv.opencv_core.Mat;
 
-/** Undoes the tremble of a camera and the flicker of its light: a shift, and a gain for each channel, between a reference and other frames. */
+/** Finds the pose of frames towards a reference, for a camera that trembles or is knocked. Not thread-safe. */
 final class Alignment {
     private static final int MOST_CORNERS = 60;
 
@@ -22,103 +20,105 @@ final class Alignment {
     private static final int FEWEST_CORNERS = 10;
 
     /** Pixels by which the shift of a corner may differ from the camera's. */
-    private static final double AGREEMENT = 0.5;
+    private static final double AGREEMENT = 0.7;
 
     /** A smaller shift, in pixels, changes less than the interpolation would. */
-    private static final double LEAST_SHIFT = 0.15;
+    private static final double LEAST_SHIFT = 0.3;
 
-    /** A camera that moves further, relative to the longer side, is not fixed. */
-    private static final double MOST_SHIFT = 0.02;
+    /** The radius of the patch around a corner in which the last pose is checked. */
+    private static final int PATCH = 4;
 
-    /** Values outside this range are clipped, or too coarse for a ratio. */
-    private static final int DARKEST = 16;
-
-    private static final int LIGHTEST = 250;
-
-    /** The gain is measured on one pixel in so many; a prime, so that they do not line up. */
-    private static final int STRIDE = 61;
-
-    private final PlanarImage reference;
-    private final int side;
+    private final Plane reference;
     private final float[] corners;
 
-    Alignment(PlanarImage reference) {
-        this.reference = reference;
-        side = Math.max(reference.size().width(), reference.size().height());
-        try (Mat image = reference.green().mat();
+    /** That of the last frame. */
+    private Pose pose = Pose.SAME;
+
+    Alignment(PlanarImage image) {
+        reference = image.green();
+        try (Mat mat = reference.mat();
                 Mat found = new Mat()) {
-            opencv_imgproc.goodFeaturesToTrack(image, found, MOST_CORNERS, 0.01, SPACING * side);
+            double spacing = SPACING * Math.max(reference.width(), reference.height());
+            opencv_imgproc.goodFeaturesToTrack(mat, found, MOST_CORNERS, 0.005, spacing);
             corners = found.empty() ? new float[0] : PlaneFilter.floats(found);
         }
     }
 
-    /** The reference as it would look at the moment of a frame. */
-    PlanarImage referenceAt(PlanarImage frame) {
-        PlanarImage lit = lit(reference, frame);
-        return shift(frame).map(by -> moved(lit, by[0], by[1], frame)).orElse(lit);
-    }
-
-    /** A frame as it would look at the moment of the reference. */
-    PlanarImage aligned(PlanarImage frame) {
-        PlanarImage lit = lit(frame, reference);
-        return shift(frame).map(by -> moved(lit, -by[0], -by[1], reference)).orElse(lit);
-    }
-
-    /** What the shift uncovers at the border is taken from the other image, so that it is no change. */
-    private static PlanarImage moved(PlanarImage image, double x, double y, PlanarImage other) {
-        Box all = image.green().all();
-        Box inner = all.grown(-(int) Math.ceil(Math.abs(x)), -(int) Math.ceil(Math.abs(y)));
-        BinaryMask inside = BinaryMask.where(all.width(), all.height(), inner, pixel -> true);
-        return other.with(
-                image.map(plane -> plane.shifted(x, y)), new Plane(all.width(), all.height(), inside.pixels()));
-    }
-
-    private static PlanarImage lit(PlanarImage image, PlanarImage like) {
-        return PlanarImage.of(channel -> image.plane(channel).times(gain(image.plane(channel), like.plane(channel))));
-    }
-
-    private static double gain(Plane from, Plane to) {
-        double[] ratios = new double[from.values().length / STRIDE + 1];
-        int count = 0;
-        for (int i = 0; i < from.values().length; i += STRIDE) {
-            if (Math.min(from.at(i), to.at(i)) > DARKEST && Math.max(from.at(i), to.at(i)) < LIGHTEST) {
-                ratios[count++] = (double) to.at(i) / from.at(i);
+    /** The pose of the next frame. It stays that of the last one unless most corners agree on another. */
+    Pose of(PlanarImage frame) {
+        if (corners.length / 2 >= FEWEST_CORNERS) {
+            double gain = Light.gain(frame.green(), reference);
+            if (!holds(frame.green(), gain)) {
+                pose = agreedOn(follow(frame.green().times(gain)))
+                        .map(found -> found.apart(Pose.SAME, frame.size()) < LEAST_SHIFT ? Pose.SAME : found)
+                        .filter(found -> found.apart(pose, frame.size()) > LEAST_SHIFT)
+                        .orElse(pose);
             }
         }
-        // On black or white ground, the pixels that remain are those of the objects.
-        return 4 * count < ratios.length ? 1 : Median.of(Arrays.copyOf(ratios, count));
+        return pose;
     }
 
-    /** The shift that most corners agree on, by the method of Lucas and Kanade. */
-    private Optional<double[]> shift(PlanarImage frame) {
-        int count = corners.length / 2;
-        if (count < FEWEST_CORNERS) {
-            return Optional.empty();
+    /** Whether most corners are where the last pose has them. This spares nearly all frames the search. */
+    private boolean holds(Plane frame, double gain) {
+        int inPlace = 0;
+        for (int i = 0; i < corners.length; i += 2) {
+            inPlace += shiftAt((int) corners[i], (int) corners[i + 1], frame, gain) < LEAST_SHIFT ? 1 : 0;
         }
-        float[] moved;
-        Plane lit = frame.green().times(gain(frame.green(), reference.green()));
-        try (Mat first = reference.green().mat();
-                Mat second = lit.mat();
-                Mat from = PlaneFilter.mat(corners, 1, count, 2);
+        return inPlace > corners.length / 4;
+    }
+
+    /** The length of one step of gradient descent, which is about the shift of a corner while that is small. */
+    private double shiftAt(int column, int row, Plane frame, double gain) {
+        Box patch = new Box(column, row, 1, 1)
+                .grown(PATCH, PATCH)
+                .within(reference.all().grown(-1, -1));
+        int width = reference.width();
+        double across = 0;
+        double down = 0;
+        double squares = 1;
+        for (int y = patch.top(); y < patch.bottom(); y++) {
+            for (int x = patch.left(), i = y * width + x; x < patch.right(); x++, i++) {
+                double slopeX = (reference.at(i + 1) - reference.at(i - 1)) / 2.0;
+                double slopeY = (reference.at(i + width) - reference.at(i - width)) / 2.0;
+                double change = gain * frame.between(pose.x(x, y), pose.y(x, y)) - reference.at(i);
+                across += change * slopeX;
+                down += change * slopeY;
+                squares += slopeX * slopeX + slopeY * slopeY;
+            }
+        }
+        return 2 * Math.sqrt(across * across + down * down) / squares;
+    }
+
+    /** By the method of Lucas and Kanade. */
+    private List<Pose.Match> follow(Plane frame) {
+        try (Mat first = reference.mat();
+                Mat second = frame.mat();
+                Mat from = PlaneFilter.mat(corners, 1, corners.length / 2, 2);
                 Mat to = new Mat();
                 Mat status = new Mat();
                 Mat errors = new Mat()) {
             opencv_video.calcOpticalFlowPyrLK(first, second, from, to, status, errors);
-            moved = PlaneFilter.floats(to);
+            float[] seen = PlaneFilter.floats(to);
+            byte[] found = PlaneFilter.bytes(status);
+            return IntStream.range(0, found.length)
+                    .filter(i -> found[i] != 0)
+                    .mapToObj(i -> new Pose.Match(corners[2 * i], corners[2 * i + 1], seen[2 * i], seen[2 * i + 1]))
+                    .toList();
         }
-        double[] across = new double[count];
-        double[] down = new double[count];
-        Arrays.setAll(across, i -> moved[2 * i] - corners[2 * i]);
-        Arrays.setAll(down, i -> moved[2 * i + 1] - corners[2 * i + 1]);
-        double x = Median.of(across);
-        double y = Median.of(down);
-        long agreeing = IntStream.range(0, count)
-                .filter(i -> Math.hypot(across[i] - x, down[i] - y) < AGREEMENT)
-                .count();
-        double length = Math.hypot(x, y);
-        boolean trembles = length > LEAST_SHIFT && length < MOST_SHIFT * side;
-        return trembles && agreeing >= Math.max(FEWEST_CORNERS, count / 2)
-                ? Optional.of(new double[] {x, y})
+    }
+
+    /** RANSAC, with a fixed choice of pairs. */
+    private static Optional<Pose> agreedOn(List<Pose.Match> matches) {
+        List<Pose.Match> most = List.of();
+        for (int i = 1; i < matches.size(); i++) {
+            Pose guess = Pose.fittedTo(matches.subList(i - 1, i + 1));
+            List<Pose.Match> agreeing = matches.stream()
+                    .filter(match -> guess.miss(match) < AGREEMENT)
+                    .toList();
+            most = agreeing.size() > most.size() ? agreeing : most;
+        }
+        return most.size() >= Math.max(FEWEST_CORNERS, 0.4 * matches.size())
+                ? Optional.of(Pose.fittedTo(most))
                 : Optional.empty();
     }
 }

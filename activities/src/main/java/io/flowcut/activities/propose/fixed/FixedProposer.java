@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.propose.api.Networks;
@@ -25,7 +26,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
 public record FixedProposer(PipelineConfig config) implements Proposer {
@@ -42,30 +42,37 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
 
     @Override
     public List<Stage> stages() {
-        Stage.Results results = (keys, chunk) -> List.of(key(keys, chunk));
-        return List.of(Stage.of(FixedFinder.STEP, Scope.VIDEO, TaskQueues.CPU, results, this::find)
-                .reading(config.fixed()));
+        Stage.Results results = (keys, part) -> List.of(key(keys, part));
+        Stage.Work find =
+                (keys, part, host, progress) -> new FixedFinder(host, keys).process(key(keys, part), part, progress);
+        Stage subtraction = Stage.of(FixedFinder.STEP, Scope.PART, TaskQueues.CPU, results, find)
+                .reading(config.fixed());
+        Stage sampling =
+                Stage.of(Plan.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), FixedProposer::sample);
+        // Where it chooses its shots, that has stored their scenes.
+        return config.fixed().forced() ? List.of(sampling, subtraction) : List.of(subtraction);
     }
 
     @Override
-    public StepKey key(VideoKeys keys, FrameRange chunk) {
+    public StepKey key(VideoKeys keys, FrameRange part) {
         FixedConfig fixed = config.fixed();
         return StepKey.of(FixedFinder.STEP, FixedFinder.VERSION)
                 .input(keys.video().digest())
-                .input(keys.hasShots() ? keys.shots().hex() + FixedCamera.VERSION : "one shot")
+                .input(keys.hasShots() ? keys.shots().hex() : "one shot")
+                .input("scene " + FixedCamera.VERSION)
                 .input(config.instances().movingOnly() + " " + fixed.forced())
                 .input(ObjectCount.identity(fixed.count(), keys.video()))
-                .frames(chunk);
+                .frames(part);
     }
 
     @Override
     public Segmenter segmenter() {
-        return new FinalMasks();
+        return FinalMasks.BY_PART;
     }
 
     @Override
     public TrackingRules tracking() {
-        return TrackingRules.INDIVIDUALS.counting(config.fixed().count());
+        return TrackingRules.BLOBS.counting(config.fixed().count());
     }
 
     @Override
@@ -97,7 +104,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     private static VideoInfo withShots(VideoInfo video, FixedCamera camera, Host host) {
         List<FrameRange> shots = camera.chosen();
         VideoInfo described = video.withFixedCamera(Shots.inWholeVideo(shots, video, host.store()));
-        if (shots.stream().map(camera::verdict).allMatch(FixedCamera.Verdict::isSteady)) {
+        if (shots.stream().map(camera::verdict).allMatch(Verdict::isSteady)) {
             return described;
         }
         return described.withWarning(
@@ -105,10 +112,12 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
                         + " leave out --count and fixed.camera; if the background moves, exclude it with --region or --ignore");
     }
 
-    private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
-        ObjectCount count = ObjectCount.of(config.fixed().count(), keys.video(), host.store());
-        List<Integer> shots = new Shots(host.store(), keys).starts();
-        Set<FrameRange> chosen = Set.copyOf(new FixedCamera(keys, host, progress).chosen());
-        return new FixedFinder(host, keys).process(chunk -> key(keys, chunk), shots, chosen::contains, count, progress);
+    /** Stores the scenes before the parts begin, each of which would else sample its whole shot. */
+    private static StepStats sample(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            FixedCamera camera = new FixedCamera(keys, host, progress);
+            camera.chosen().forEach(camera::scene);
+            return StepStats.timed(Shots.STEP, time.seconds());
+        }
     }
 }

@@ -10,32 +10,48 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.track.Blob;
 import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
 
-/** An image as its red, green and blue planes. */
+/** An image as its red, green and blue planes, or as one plane if it is grey. */
 record PlanarImage(List<Plane> planes) {
-    static final int CHANNELS = 3;
+    private static final int CHANNELS = 3;
 
-    static PlanarImage of(RgbImage image, FrameSize size) {
+    /** Channels that differ by less show a grey image. */
+    private static final int GREY = 12;
+
+    /** @param grey whether the green channel stands for all */
+    static PlanarImage of(RgbImage image, FrameSize size, boolean grey) {
         NativeLibraries.load();
         opencv_core.setNumThreads(1);
-        byte[] pixels = PlaneFilter.pixels(image, size.width(), size.height());
-        return of(channel -> {
-            byte[] values = new byte[pixels.length / CHANNELS];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = pixels[CHANNELS * i + channel];
+        List<Plane> planes = new ArrayList<>();
+        try (Mat colours = PlaneFilter.mat(image.pixels(), image.width(), image.height(), CHANNELS)) {
+            for (int channel : grey ? List.of(1) : List.of(0, 1, 2)) {
+                try (Mat plane = new Mat()) {
+                    opencv_core.extractChannel(colours, plane, channel);
+                    planes.add(Plane.of(
+                            PlaneFilter.resize(plane, size.width(), size.height(), opencv_imgproc.INTER_AREA)));
+                }
             }
-            return new Plane(size.width(), size.height(), values);
-        });
+        }
+        return new PlanarImage(planes);
     }
 
-    static PlanarImage of(IntFunction<Plane> channels) {
-        return new PlanarImage(IntStream.range(0, CHANNELS).mapToObj(channels).toList());
+    /** An image with as many channels as this one. */
+    PlanarImage byChannel(IntFunction<Plane> planeOf) {
+        return new PlanarImage(IntStream.range(0, channels()).mapToObj(planeOf).toList());
+    }
+
+    int channels() {
+        return planes.size();
     }
 
     Plane plane(int channel) {
@@ -44,7 +60,16 @@ record PlanarImage(List<Plane> planes) {
 
     /** Stands for the brightness. */
     Plane green() {
-        return plane(1);
+        return plane(channels() / 2);
+    }
+
+    PlanarImage asGrey() {
+        return new PlanarImage(List.of(green()));
+    }
+
+    /** Whether no pixel has a colour. */
+    boolean looksGrey() {
+        return map(green()::difference).max().smoothed().largest() < GREY;
     }
 
     FrameSize size() {
@@ -52,36 +77,37 @@ record PlanarImage(List<Plane> planes) {
     }
 
     PlanarImage map(UnaryOperator<Plane> filter) {
-        return of(channel -> filter.apply(plane(channel)));
+        return byChannel(channel -> filter.apply(plane(channel)));
     }
 
     /** @param mask covers the box; its pixels lie in the image */
     Blob blob(Plane mask, Box box) {
-        return Blob.of(mask, box, planes);
+        return Blob.of(mask, box, channels() == 1 ? Collections.nCopies(CHANNELS, green()) : planes);
     }
 
     /** The mean colour of a blob less that of this image at the same place. */
     double[] offset(Blob blob) {
-        double[] offset = blob.meanColour();
-        for (int channel = 0; channel < CHANNELS; channel++) {
+        double[] offset = Arrays.copyOf(blob.meanColour(), channels());
+        for (int channel = 0; channel < offset.length; channel++) {
             offset[channel] -= (double) blob.sum(plane(channel)) / blob.area();
         }
         return offset;
     }
 
-    /** The length of a difference of colours. */
+    /** The root mean square of a difference of colours. */
     static double length(double[] offset) {
-        return Math.sqrt(Arrays.stream(offset).map(value -> value * value).sum());
+        return Math.sqrt(Arrays.stream(offset).map(value -> value * value).sum() / offset.length);
     }
 
     /** Of each pixel its largest channel. */
     Plane max() {
-        return plane(0).max(plane(1)).max(plane(2));
+        return planes.stream().reduce(Plane::max).orElseThrow();
     }
 
     /** Of each pixel the largest difference of a channel. */
     Plane difference(PlanarImage other) {
-        return of(channel -> plane(channel).difference(other.plane(channel))).max();
+        return byChannel(channel -> plane(channel).difference(other.plane(channel)))
+                .max();
     }
 
     /** The same after smoothing both, in which their noise cancels. */
@@ -89,25 +115,27 @@ record PlanarImage(List<Plane> planes) {
         return map(Plane::smoothed).difference(other.map(Plane::smoothed));
     }
 
+    /** The height of the edges at each pixel. */
+    Plane edges() {
+        return map(plane -> plane.smoothed().edges(1)).max();
+    }
+
     /** The same with the pixels of another image inside a mask. */
     PlanarImage with(PlanarImage other, Plane mask) {
-        return of(channel -> {
-            byte[] values = plane(channel).values().clone();
-            byte[] others = other.plane(channel).values();
-            for (int i = 0; i < values.length; i++) {
-                values[i] = mask.has(i) ? others[i] : values[i];
-            }
-            return new Plane(mask.width(), mask.height(), values);
-        });
+        return byChannel(channel -> plane(channel).with(other.plane(channel), mask));
     }
 
     /** The same with a blend of the surroundings inside a mask. */
     PlanarImage inpainted(Plane mask) {
         byte[] pixels = new byte[CHANNELS * mask.values().length];
-        for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = plane(i % CHANNELS).values()[i / CHANNELS];
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            byte[] values = plane(channel % channels()).values();
+            for (int i = 0; i < values.length; i++) {
+                pixels[CHANNELS * i + channel] = values[i];
+            }
         }
         Rle hidden = Rle.encode(new BinaryMask(mask.width(), mask.height(), mask.values()));
-        return of(new Inpainting(hidden, size()).process(new RgbImage(mask.width(), mask.height(), pixels)), size());
+        RgbImage blend = new Inpainting(hidden, size()).process(new RgbImage(mask.width(), mask.height(), pixels));
+        return of(blend, size(), channels() == 1);
     }
 }

@@ -3,6 +3,8 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.video.Box;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
@@ -43,6 +45,17 @@ final class Regions {
 
     int area(int region) {
         return stats[STATS * region + 4];
+    }
+
+    /** The mask of the regions, by their numbers, that pass a test; 0 stands for what lies outside them all. */
+    Plane where(IntPredicate wanted) {
+        byte[] taken = new byte[end()];
+        IntStream.range(0, end()).filter(wanted).forEach(region -> taken[region] = 1);
+        Plane mask = Plane.empty(width, labels.length / width);
+        for (int i = 0; i < labels.length; i++) {
+            mask.values()[i] = taken[labels[i]];
+        }
+        return mask;
     }
 
     /** The mask of a region in a box around it, which may reach beyond the image. */

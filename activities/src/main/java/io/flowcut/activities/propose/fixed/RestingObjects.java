@@ -2,11 +2,14 @@ package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.track.Blob;
+import io.flowcut.activities.track.BlobDivision;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Finds the objects that lie in the median of a sample, because they never leave their place. */
@@ -31,32 +34,29 @@ final class RestingObjects {
     /** Regions below this share of the clearest one are the bedding that it moves. */
     private static final double SMALLEST = 0.2;
 
-    /** Channels that differ by less show a grey image. */
-    private static final int GREY = 12;
-
     private RestingObjects() {}
 
     /** @param clarity the height of its outline times its thickness */
-    private record Candidate(Blob blob, double clarity) {}
+    private record Island(Blob blob, double clarity) {}
 
     /**
      * An animal at rest breathes and shifts. So it is a region of the median, lighter or darker than its surroundings, whose outline stirs
      * while these are calm. Of the thresholds that give such a region, the one with the clearest outline counts.
      */
-    static List<Blob> stirring(Sample sample, Plane activity, Levels levels) {
+    static List<Blob> stirring(Sample sample, Levels levels) {
         PlanarImage median = sample.median();
-        boolean grey = median.plane(0).difference(median.plane(2)).quantile(0.999) < GREY;
-        List<Candidate> candidates = new ArrayList<>();
-        for (int channel : grey ? List.of(1) : List.of(0, 1, 2)) {
+        Plane activity = sample.activity();
+        List<Island> candidates = new ArrayList<>();
+        for (int channel = 0; channel < median.channels(); channel++) {
             Plane plane = median.plane(channel);
             candidates.addAll(lighter(plane, sample.dark().plane(channel), median, activity, levels));
             candidates.addAll(
                     lighter(plane.inverted(), sample.light().plane(channel).inverted(), median, activity, levels));
         }
-        candidates.sort(Comparator.comparingDouble(Candidate::clarity).reversed());
+        candidates.sort(Comparator.comparingDouble(Island::clarity).reversed());
         List<Blob> found = new ArrayList<>();
         Plane taken = Plane.empty(median.size().width(), median.size().height());
-        for (Candidate candidate : candidates) {
+        for (Island candidate : candidates) {
             Blob blob = candidate.blob();
             if (10 * blob.sum(taken) < blob.area()
                     && (found.isEmpty() || blob.area() > SMALLEST * found.get(0).area())) {
@@ -67,8 +67,7 @@ final class RestingObjects {
         return found;
     }
 
-    private static List<Candidate> lighter(
-            Plane median, Plane dark, PlanarImage colours, Plane activity, Levels levels) {
+    private static List<Island> lighter(Plane median, Plane dark, PlanarImage colours, Plane activity, Levels levels) {
         Plane usual = median.smoothed();
         Plane least = dark.smoothed();
         Plane edges = usual.edges(2);
@@ -80,7 +79,7 @@ final class RestingObjects {
         int[] slopes = IntStream.range(0, usual.values().length)
                 .filter(i -> (solid.at(i) - 1) / STEP > (inner.at(i) - 1) / STEP)
                 .toArray();
-        List<Candidate> candidates = new ArrayList<>();
+        List<Island> candidates = new ArrayList<>();
         for (int level = STEP; level < 255; level += STEP) {
             int threshold = level;
             int[] outline = Arrays.stream(slopes)
@@ -117,7 +116,7 @@ final class RestingObjects {
                 boolean stirsAlone = beyond(within, calm) > CALM * (beyond(without, calm) + 2);
                 if (contrast > levels.strong() && recedes && stirsAlone) {
                     double clarity = height[region] / length[region] * area / length[region];
-                    candidates.add(new Candidate(colours.blob(mask, box), clarity));
+                    candidates.add(new Island(colours.blob(mask, box), clarity));
                 }
             }
         }
@@ -141,13 +140,16 @@ final class RestingObjects {
     static List<Blob> motionless(PlanarImage background, Levels levels, Examples examples) {
         Plane any = background.green();
         double smallest = Math.max(FEWEST_PIXELS, examples.area() / 2);
-        double largest = examples.largest(background.size());
-        // OpenCV's median of bytes counts in 16 bits.
-        int radius = (int) Math.min(127, 1.5 * Math.sqrt(largest));
-        PlanarImage ground = background.map(plane -> plane.median(radius));
+        double largest = 2 * examples.area();
+        int radius = (int) (1.5 * examples.thickness()) + 1;
+        PlanarImage ground = background
+                .map(Plane::smoothed)
+                .map(plane -> examples.areDark()
+                        ? withoutDarkSpots(plane, radius)
+                        : withoutDarkSpots(plane.inverted(), radius).inverted());
         Plane difference = background.smoothDifference(ground);
-        Plane marked = difference.above(levels.faint());
-        Regions regions = new Regions(marked.closed(2));
+        Plane marked = difference.above(Math.max(levels.floor(), examples.usualDifference() / 3));
+        Regions regions = new Regions(marked.opened((int) (examples.thickness() / 3)));
         List<Blob> found = new ArrayList<>();
         for (int region = 1; region < regions.end(); region++) {
             int area = regions.area(region);
@@ -158,13 +160,62 @@ final class RestingObjects {
             Box box = regions.box(region).grown(margin, margin).within(any.all());
             Plane mask = regions.mask(region, box);
             Blob blob = background.blob(mask, box);
-            boolean alone = marked.cut(box).quantile(0.95, mask.dilated(margin).difference(mask)) == 0;
-            boolean clear = difference.cut(box).quantile(1, mask) > 2 * levels.strong();
+            boolean alone = marked.cut(box).quantile(0.85, mask.dilated(margin).difference(mask)) == 0;
+
             Examples.Look look = new Examples.Look(blob.ellipse(), ground.offset(blob));
-            if (alone && clear && examples.resemble(look, background.size())) {
+            if (alone && examples.resemble(look)) {
                 found.add(blob);
             }
         }
         return found;
+    }
+
+    /** Light spots go first, or the gap between two of them would pass for a dark one. */
+    private static Plane withoutDarkSpots(Plane plane, int radius) {
+        return plane.max(plane.eroded(radius / 2).dilated(radius / 2).closed(radius));
+    }
+
+    /** Divides a blob that covers several resting objects, and joins the pieces that lie within one. */
+    static List<Candidate> regroup(List<Candidate> candidates, List<Blob> resting, PlanarImage frame) {
+        if (resting.isEmpty()) {
+            return candidates;
+        }
+        Plane taken = Plane.empty(frame.size().width(), frame.size().height());
+        List<Candidate> found = new ArrayList<>();
+        for (Candidate one : candidates) {
+            List<Blob> covered = within(one.blob(), resting, object -> object, taken);
+            if (covered.size() > 1) {
+                BlobDivision.among(one.blob(), covered).forEach(part -> found.add(one.with(part)));
+            } else {
+                found.add(one);
+            }
+        }
+        for (Blob object : resting) {
+            List<Candidate> pieces = within(object, found, Candidate::blob, taken);
+            if (pieces.size() > 1) {
+                Box box = pieces.stream()
+                        .map(piece -> piece.blob().box())
+                        .reduce(Box::with)
+                        .orElseThrow();
+                pieces.forEach(piece -> piece.blob().paint(taken, 1));
+                found.removeAll(pieces);
+                found.add(Collections.max(pieces, Comparator.comparingDouble(Candidate::volume))
+                        .with(frame.blob(taken.cut(box), box)));
+                pieces.forEach(piece -> piece.blob().paint(taken, 0));
+            }
+        }
+        return found;
+    }
+
+    /** @param scratch an empty mask of the frame's size, which it leaves so */
+    private static <T> List<T> within(Blob outer, List<T> all, Function<T, Blob> pixels, Plane scratch) {
+        outer.paint(scratch, 1);
+        List<T> inside = all.stream()
+                .filter(one -> pixels.apply(one).box().meets(outer.box()))
+                .filter(one ->
+                        2 * pixels.apply(one).sum(scratch) > pixels.apply(one).area())
+                .toList();
+        outer.paint(scratch, 0);
+        return inside;
     }
 }

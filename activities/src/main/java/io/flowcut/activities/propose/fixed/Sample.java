@@ -1,15 +1,17 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
@@ -17,25 +19,71 @@ import org.bytedeco.opencv.opencv_core.Mat;
  *
  * @param dark nearly the darkest value of each pixel
  * @param light nearly the lightest
+ * @param pans whether the camera moves further than a tremble and two knocks explain
  */
-record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, PlanarImage light) {
+record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, PlanarImage light, boolean pans) {
     private static final int FRAMES = 25;
 
+    /** How far a camera trembles to either side, relative to the longer side of the frame. */
+    private static final double TREMBLE = 0.02;
+
     /** @param read gives a frame; it is asked in rising order */
-    static Sample of(FrameRange range, IntFunction<PlanarImage> read) {
-        List<PlanarImage> frames = IntStream.range(0, FRAMES)
+    static List<PlanarImage> frames(FrameRange range, IntFunction<PlanarImage> read) {
+        return IntStream.range(0, FRAMES)
                 .map(i -> range.first() + (int) ((range.size() - 1L) * i / (FRAMES - 1)))
                 .distinct()
                 .mapToObj(read)
                 .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Grey frames take a third of the time. */
+    static List<PlanarImage> greyIfAllAre(List<PlanarImage> frames) {
+        if (frames.stream().allMatch(PlanarImage::looksGrey)) {
+            frames.replaceAll(PlanarImage::asGrey);
+        }
+        return frames;
+    }
+
+    /** @param frames they are aligned in their places, since they may be large */
+    static Sample of(List<PlanarImage> frames) {
         int count = frames.size();
-        frames.replaceAll(new Alignment(frames.get(count / 2))::aligned);
+        PlanarImage middle = frames.get(count / 2);
+        List<Pose> poses = frames.stream().map(new Alignment(middle)::of).toList();
+        for (int t = 0; t < count; t++) {
+            frames.set(t, aligned(frames.get(t), poses.get(t), middle));
+        }
         int outliers = count > FRAMES / 2 ? 1 : 0;
-        List<Plane[]> ranked = IntStream.range(0, PlanarImage.CHANNELS)
+        List<Plane[]> ranked = IntStream.range(0, middle.channels())
                 .mapToObj(channel -> ranks(frames, channel, outliers, count / 2, count - 1 - outliers))
                 .toList();
-        IntFunction<PlanarImage> image = rank -> PlanarImage.of(channel -> ranked.get(channel)[rank]);
-        return new Sample(frames, image.apply(0), image.apply(1), image.apply(2));
+        IntFunction<PlanarImage> image = rank -> middle.byChannel(channel -> ranked.get(channel)[rank]);
+        return new Sample(frames, image.apply(0), image.apply(1), image.apply(2), pans(poses, middle.size()));
+    }
+
+    /** An image as it would look at the moment of a reference, towards which it has this pose. */
+    static PlanarImage aligned(PlanarImage image, Pose pose, PlanarImage reference) {
+        return Light.like(
+                pose.equals(Pose.SAME) ? image : pose.inverse().apply(image, Light.like(reference, image)), reference);
+    }
+
+    Sample halved() {
+        UnaryOperator<PlanarImage> half = image -> image.map(Plane::halved);
+        return new Sample(
+                frames.stream().map(half).toList(), half.apply(dark), half.apply(median), half.apply(light), pans);
+    }
+
+    /** In pixels. */
+    static double tremble(FrameSize size) {
+        return TREMBLE * Math.max(size.width(), size.height());
+    }
+
+    private static boolean pans(List<Pose> poses, FrameSize size) {
+        double knocks = IntStream.range(1, poses.size())
+                .mapToDouble(t -> poses.get(t).apart(poses.get(t - 1), size))
+                .sorted()
+                .skip(Math.max(0, poses.size() - 3))
+                .sum();
+        return poses.stream().anyMatch(pose -> pose.apart(poses.get(0), size) > knocks + 2 * tremble(size));
     }
 
     /** Sorts the values of all pixels at once, by a network of comparisons. */
@@ -56,29 +104,18 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
         }
     }
 
-    /** How the frames differ from a background: in all, and in each pixel by the mean difference in quarters of a level. */
-    record Change(Levels levels, Plane activity) {}
-
-    /** @param leastContrast what is known of the objects' contrast, in case the sample shows none that moves */
-    Change change(PlanarImage background, double leastContrast) {
-        int count = frames.size();
-        double[] peaks = new double[count];
-        double[] noises = new double[count];
-        Plane activity = Plane.empty(median.size().width(), median.size().height());
-        int[] sums = new int[activity.values().length];
-        for (int t = 0; t < count; t++) {
-            Plane difference = frames.get(t).smoothDifference(background);
-            for (int i = 0; i < sums.length; i++) {
-                sums[i] += difference.at(i);
+    /** Of each pixel, the mean difference of the frames from the median, in quarters of a level. */
+    Plane activity() {
+        try (Mat sums =
+                Plane.empty(median.size().width(), median.size().height()).mat()) {
+            sums.convertTo(sums, opencv_core.CV_32F);
+            for (PlanarImage frame : frames) {
+                try (Mat difference = frame.smoothDifference(median).mat()) {
+                    opencv_imgproc.accumulate(difference, sums);
+                }
             }
-            peaks[t] = difference.quantile(1);
-            noises[t] = difference.quantile(0.5);
+            sums.convertTo(sums, opencv_core.CV_8U, 4.0 / frames.size(), 0);
+            return Plane.of(sums);
         }
-        for (int i = 0; i < sums.length; i++) {
-            activity.values()[i] = (byte) Math.min(255, 4 * sums[i] / count);
-        }
-        Arrays.sort(peaks);
-        // Objects may be absent from most frames, and something brighter may pass in a few.
-        return new Change(new Levels(Math.max(leastContrast, peaks[(count - 1) * 7 / 8]), Median.of(noises)), activity);
     }
 }

@@ -1,53 +1,55 @@
 package io.flowcut.activities.propose.fixed;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.track.Blob;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.VideoInfo;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** What a sample of a shot says about it: its background, what its objects are like, and how well subtraction finds them. */
-record Scene(Background background, Levels levels, Examples examples, FixedCamera.Verdict verdict) {
-    /** Compression alone changes the edges of a still image by nearly so many grey levels. */
-    private static final int LEAST_CONTRAST = 20;
-
+/**
+ * What a sample of a shot says about it: its background, what its objects are like, and how well subtraction finds them.
+ *
+ * @param withoutMotionless the background without what looks like the objects, but never stirs
+ */
+record Scene(Background background, Background withoutMotionless, Levels levels, Examples examples, Verdict verdict) {
     /** Frames are worked on with at most so many pixels, or with the second number where objects are tiny. */
     private static final int PIXELS = 960 * 540;
 
     private static final int PIXELS_IF_TINY = 1920 * 1080;
 
-    /** In a longer shot, the light may change too much for one background. */
+    /** Objects that hold a disc of this radius lose little of their outline at half the size. */
+    private static final int THICK = 18;
+
+    /** In a longer shot, the ground may change too much for one background. It is then judged in so many windows of so many frames. */
     private static final int LONG = 1000;
 
-    /** The scene that a shot was judged by is soon needed to find its objects, often in the same process. */
-    private static final Cache<String, Scene> RECENT =
-            Caffeine.newBuilder().maximumSize(8).build();
+    private static final int WINDOWS = 5;
+    private static final int WINDOW = 200;
 
-    static Scene of(VideoInfo view, FrameRange shot, IntFunction<RgbImage> read) {
-        String key = view.digest() + shot;
-        Scene scene = RECENT.getIfPresent(key);
-        if (scene == null) {
-            // Not inside the cache's lock, where another shot would wait without a sign of life.
-            scene = of(shot, new FrameSize(view.width(), view.height()), read);
-            RECENT.put(key, scene);
-        }
-        return scene;
-    }
+    /** Objects of this area are smoothed more on a plain ground, which brings the dim ones out of the noise. */
+    private static final int LARGE = 150;
 
     /** @param read gives a frame of the video */
     static Scene of(FrameRange shot, FrameSize frame, IntFunction<RgbImage> read) {
-
         Scene whole = atFittingSize(shot, frame, read);
-        if (whole.verdict.suits() || shot.size() <= LONG) {
+        if (whole.verdict.suits() || shot.size() <= LONG || !Glance.isStillThroughout(shot, frame, read)) {
             return whole;
         }
-        int middle = shot.first() + shot.size() / 2;
-        Scene window = atFittingSize(new FrameRange(middle - LONG / 4, middle + LONG / 4), frame, read);
-        return window.verdict.suits() ? window : whole;
+        List<Scene> suited = new ArrayList<>();
+        int unsuited = 0;
+        for (int i = 0; i < WINDOWS; i++) {
+            int first = shot.first() + (int) ((long) i * (shot.size() - WINDOW) / (WINDOWS - 1));
+            Scene window = atFittingSize(new FrameRange(first, first + WINDOW), frame, read);
+            if (window.verdict.suits()) {
+                suited.add(window);
+            } else if (window.verdict.objects() > 0) {
+                unsuited++;
+            }
+        }
+        return suited.size() > unsuited ? suited.get(suited.size() / 2) : whole;
     }
 
     /** The size that frames are worked on at. */
@@ -56,13 +58,22 @@ record Scene(Background background, Levels levels, Examples examples, FixedCamer
     }
 
     private static Scene atFittingSize(FrameRange range, FrameSize frame, IntFunction<RgbImage> read) {
+        Function<FrameSize, Sample> atSize = size -> Sample.of(
+                Sample.greyIfAllAre(Sample.frames(range, t -> PlanarImage.of(read.apply(t), size, /* grey= */ false))));
         FrameSize small = reduced(frame, PIXELS);
-        Scene scene = of(Sample.of(range, t -> PlanarImage.of(read.apply(t), small)));
-        if (small.equals(frame) || !scene.examples.areTiny(small)) {
-            return scene;
+        if (small.equals(frame)) {
+            Sample sample = atSize.apply(frame);
+            Scene scene = of(sample);
+            return scene.verdict.suits() && scene.examples.thickness() > THICK
+                    ? of(sample.halved()).judged(scene.verdict)
+                    : scene;
         }
-        FrameSize large = reduced(frame, PIXELS_IF_TINY);
-        return of(Sample.of(range, t -> PlanarImage.of(read.apply(t), large)));
+        Scene scene = of(atSize.apply(small));
+        return scene.examples.areTiny(small) ? of(atSize.apply(reduced(frame, PIXELS_IF_TINY))) : scene;
+    }
+
+    private Scene judged(Verdict other) {
+        return new Scene(background, withoutMotionless, levels, examples, other);
     }
 
     /** A whole factor is much faster than any other. */
@@ -72,17 +83,18 @@ record Scene(Background background, Levels levels, Examples examples, FixedCamer
     }
 
     private static Scene of(Sample sample) {
-        Background background = Background.of(sample, 0);
-        Levels levels = sample.change(background.image(), 0).levels();
-        Subtraction subtraction = new Subtraction(background, levels, 0);
-        // A hand or a flash may disturb one frame in twelve.
-        List<Evidence> frames = sample.frames().stream()
-                .map(frame -> Evidence.of(subtraction.process(frame), levels))
-                .sorted(Comparator.comparingInt(Evidence::changed))
-                .limit(sample.frames().size() - sample.frames().size() / 12)
-                .toList();
-        FixedCamera.Verdict verdict =
-                levels.contrast() < LEAST_CONTRAST ? FixedCamera.Verdict.NOTHING : FixedCamera.Verdict.of(frames);
-        return new Scene(background, levels, Examples.of(frames, background.image()), verdict);
+        Background background = Background.of(sample);
+        Levels levels = Levels.of(sample, background.image(), 1, background.plain());
+        List<Evidence> frames = Evidence.of(sample, background, levels);
+        Examples examples = Examples.of(frames, background.image(), levels);
+        Verdict verdict = sample.pans() ? Verdict.NOTHING : Verdict.of(frames, levels, background.plain());
+        if (background.plain() && examples.area() > LARGE) {
+            levels = Levels.of(sample, background.image(), 2, background.plain());
+        }
+
+        // What only rests is too weak an example for what does not even stir.
+        boolean allRest = background.resting().stream().mapToInt(Blob::area).sum() > 0.7 * examples.together();
+        List<Blob> motionless = allRest ? List.of() : RestingObjects.motionless(background.image(), levels, examples);
+        return new Scene(background, background.without(motionless, levels), levels, examples, verdict);
     }
 }

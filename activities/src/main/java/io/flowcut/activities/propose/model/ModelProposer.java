@@ -58,7 +58,7 @@ public final class ModelProposer implements Proposer {
                 && !all.plan().samTracks();
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
         if (findsIndividuals()) {
-            segmenter = new FinalMasks();
+            segmenter = FinalMasks.BY_CHUNK;
         } else {
             segmenter = inKeyFrames
                     ? KeyFrameSegmenter.ofMasks(networks.runtime())

@@ -103,7 +103,7 @@ final class FollowedMasks {
                     Function<IntConsumer, List<byte[]>> step =
                             alive -> follow(part, legs, forward, () -> alive.accept(0));
                     seconds += host.runner()
-                            .runWhole(own.key, part, BYTES, step, host.store(), progress)
+                            .runWhole(own.key, part, BYTES, "calls of the network", step, host.store(), progress)
                             .seconds();
                     stored.computeIfAbsent(part.first(), none -> new ArrayList<>())
                             .add(own);

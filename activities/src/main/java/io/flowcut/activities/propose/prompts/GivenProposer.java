@@ -107,7 +107,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
 
     @Override
     public Segmenter segmenter() {
-        return new FinalMasks();
+        return FinalMasks.BY_CHUNK;
     }
 
     @Override

@@ -470,13 +470,14 @@ class FrameRunnerTest {
             throw new StepStoppedException(StepStoppedException.Reason.DRAINING, "ends");
         });
 
-        assertThatThrownBy(() -> runner.runWhole(KEY, FRAMES, 100, step, store, ending))
+        assertThatThrownBy(() -> runner.runWhole(KEY, FRAMES, 100, "calls", step, store, ending))
                 .isInstanceOf(StepStoppedException.class);
         assertThat(workers.used()).isZero();
-        assertThat(runner.runWhole(KEY, FRAMES, 100, step, store, new FakeProgress(1))
+        assertThat(runner.runWhole(KEY, FRAMES, 100, "calls", step, store, new FakeProgress(1))
                         .computed())
                 .isEqualTo(13);
-        assertThat(runner.runWhole(KEY, FRAMES, 100, step, store, ending).reused())
+        assertThat(runner.runWhole(KEY, FRAMES, 100, "calls", step, store, ending)
+                        .reused())
                 .isEqualTo(13);
         try (ChunkedRecords records =
                 new ChunkedRecords(32, store, List.of(FRAMES, FRAMES), chunk -> chunk, chunk -> KEY)) {

@@ -7,10 +7,10 @@ import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.track.ObjectCount;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.track.Tracks;
+import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
@@ -79,10 +79,10 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
         return new RgbImage(SIZE.width(), SIZE.height(), rgb);
     }
 
-    FixedCamera.Verdict verdict() {
-        return FixedCamera.isWorthASample(shot(), SIZE, this::read)
+    Verdict verdict() {
+        return Glance.isWorthASample(shot(), SIZE, this::read)
                 ? Scene.of(shot(), SIZE, this::read).verdict()
-                : FixedCamera.Verdict.NOTHING;
+                : Verdict.NOTHING;
     }
 
     static ObjectCount counted(int count) {
@@ -91,17 +91,15 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
 
     /** By track and frame, what the tracker makes of the objects that are found. */
     Map<Integer, NavigableMap<Integer, TrackMask>> tracks(ObjectCount count, boolean movingOnly) {
-        FixedShot finder =
-                new FixedShot(Scene.of(shot(), SIZE, this::read), shot(), SIZE, count, movingOnly, this::read);
+        FixedPart finder =
+                new FixedPart(Scene.of(shot(), SIZE, this::read), shot(), SIZE, count, movingOnly, this::read);
         List<FrameObjects> objects = new ArrayList<>();
-        FixedShot.Checkpoint checkpoint = finder.start();
-        for (FrameRange part : PartWriter.parts(shot())) {
-            FixedShot.Found found = finder.process(part, checkpoint);
-            checkpoint = found.next();
-            objects.addAll(found.frames());
+        ChunkConfig parts = ChunkConfig.DEFAULT.parts(frames);
+        for (int part = 0; part < parts.chunks(frames); part++) {
+            objects.addAll(finder.process(FrameRange.ofChunk(part, parts.frames(), frames)));
         }
         Map<Integer, NavigableMap<Integer, TrackMask>> tracks = new TreeMap<>();
-        for (Track track : Tracks.of(objects, TrackingRules.INDIVIDUALS, count)) {
+        for (Track track : Tracks.of(objects, TrackingRules.BLOBS, count)) {
             tracks.put(track.id(), new TreeMap<>());
             track.masks().forEach(mask -> tracks.get(track.id()).put(mask.frame(), mask));
         }

@@ -19,7 +19,7 @@ class FixedCameraTest {
         Arena arena =
                 new Arena(60, (t, x, y) -> 3 * Floor.BEDDING.grey(t, x + 2 * t, y) - 320, FixedCameraTest::walker);
         List<Integer> read = new ArrayList<>();
-        boolean worth = FixedCamera.isWorthASample(arena.shot(), Arena.SIZE, t -> {
+        boolean worth = Glance.isWorthASample(arena.shot(), Arena.SIZE, t -> {
             read.add(t);
             return arena.read(t);
         });
@@ -31,6 +31,13 @@ class FixedCameraTest {
     void aVideoWithACutIsRefused() {
         Floor cut = (t, x, y) -> 3 * Floor.BEDDING.grey(t, t < 45 ? x : y, t < 45 ? y : x) - 320;
         assertThat(new Arena(60, cut, FixedCameraTest::walker).verdict().suits())
+                .isFalse();
+    }
+
+    @Test
+    void aLongVideoWhoseLastQuarterPansIsRefused() {
+        Floor floor = (t, x, y) -> 3 * Floor.BEDDING.grey(t, x + 2 * Math.max(0, t - 900), y) - 320;
+        assertThat(new Arena(1200, floor, t -> walker(t % 60)).verdict().suits())
                 .isFalse();
     }
 
@@ -51,7 +58,7 @@ class FixedCameraTest {
 
     @Test
     void patternedObjectsThatChangeTheirSizeAreLeftToMotion() {
-        FixedCamera.Verdict verdict = new Arena(
+        Verdict verdict = new Arena(
                         40,
                         (t, x, y) -> 130,
                         t -> List.of(

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.base.step.FakeProgress;
+import io.flowcut.activities.base.step.FrameRunner;
+import io.flowcut.activities.base.step.FrameWorkers;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
@@ -13,6 +15,7 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,10 +45,10 @@ class FixedFinderTest {
                     Arena.SIZE.height(),
                     new ArtifactRef("file:/index", "application/json", "1".repeat(64), 1),
                     List.of()),
-            PipelineConfig.DEFAULT,
-            "dis",
+            PipelineConfig.DEFAULT.with(FixedConfig.WHOLE_VIDEO),
             "",
-            true);
+            "",
+            false);
 
     @TempDir
     Path folder;
@@ -53,7 +57,7 @@ class FixedFinderTest {
         return StepKey.of("objects", 1).frames(chunk);
     }
 
-    private static StepStats find(ArtifactStore store, FakeProgress progress) {
+    private static StepStats find(ArtifactStore store, FrameRange part, FakeProgress progress) {
         FrameSource source = new FrameSource() {
             @Override
             public RgbImage read(int index) {
@@ -68,29 +72,37 @@ class FixedFinderTest {
             @Override
             public void close() {}
         };
-        return new FixedFinder(new Host(store, null, null, video -> source), KEYS)
-                .process(FixedFinderTest::key, List.of(0), shot -> true, Arena.counted(0), progress);
+        try (FrameWorkers workers = new FrameWorkers(1, 1 << 30)) {
+            return new FixedFinder(new Host(store, null, new FrameRunner(workers), video -> source), KEYS)
+                    .process(key(part), part, progress);
+        }
     }
 
     private static List<String> digests(ArtifactStore store) {
-        return KEYS.chunks().stream()
+        return KEYS.parts().stream()
                 .map(chunk -> store.find(key(chunk).hex()).orElseThrow().sha256())
                 .toList();
     }
 
     @Test
-    void afterAKillItGoesOnWithItsPartAndStoresTheSameBytes() {
-        ArtifactStore whole = new FileArtifactStore(folder.resolve("whole"));
-        find(whole, new FakeProgress(1));
-        ArtifactStore killed = new FileArtifactStore(folder.resolve("killed"));
-        assertThatThrownBy(() -> find(killed, new FakeProgress(1, frames -> {
-                    if (frames > 300) {
-                        throw new CancellationException();
-                    }
-                })))
-                .isInstanceOf(CancellationException.class);
+    void partsStoreTheSameBytesInAnyOrderAndAfterAKill() {
+        List<FrameRange> parts = KEYS.parts();
+        ArtifactStore inOrder = new FileArtifactStore(folder.resolve("in order"));
+        parts.forEach(part -> find(inOrder, part, new FakeProgress(1)));
 
-        assertThat(find(killed, new FakeProgress(2)).reused()).isEqualTo(167);
-        assertThat(digests(killed)).isEqualTo(digests(whole));
+        ArtifactStore killed = new FileArtifactStore(folder.resolve("killed"));
+        find(killed, parts.get(2), new FakeProgress(1));
+        AtomicInteger reports = new AtomicInteger();
+        FakeProgress ending = new FakeProgress(1, frames -> {
+            if (reports.incrementAndGet() > 50) {
+                throw new CancellationException();
+            }
+        });
+        assertThatThrownBy(() -> find(killed, parts.get(1), ending)).isInstanceOf(CancellationException.class);
+
+        assertThat(parts.parallelStream()
+                        .map(part -> find(killed, part, new FakeProgress(2)).reused()))
+                .containsExactly(0, 0, 166);
+        assertThat(digests(killed)).isEqualTo(digests(inOrder)).doesNotHaveDuplicates();
     }
 }

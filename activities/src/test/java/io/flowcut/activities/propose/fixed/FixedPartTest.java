@@ -8,10 +8,11 @@ import io.flowcut.activities.propose.fixed.Arena.Animal;
 import io.flowcut.activities.propose.fixed.Arena.Floor;
 import io.flowcut.activities.track.ObjectCount;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class FixedShotTest {
+class FixedPartTest {
     /** The first animals are found, each as one track, and nothing else is. */
     private static void assertFinds(Arena arena, int count, int animals, double iou) {
         var tracks = arena.tracks(Arena.counted(count), false);
@@ -186,6 +187,94 @@ class FixedShotTest {
         var tracks = arena.tracks(new ObjectCount(1, List.of(left, left.inverted())), false);
         assertThat(tracks.keySet()).containsExactly(1, 2);
         assertThat(List.of(arena.iou(0, tracks), arena.iou(1, tracks))).allMatch(iou -> iou > 0.9);
+    }
+
+    @Test
+    void anAnimalIsFollowedIntoTheShade() {
+        Floor box = (t, x, y) -> x < 120 ? 180 : 50;
+        assertSuitsAndFinds(
+                new Arena(30, box, t -> List.of(new Animal(30 + 6 * t, 80, 24, 12, 0, t < 14 ? 30 : 10))), 1, 0.85);
+    }
+
+    @Test
+    void anAnimalStaysWhenTheLightIsDimmed() {
+        Floor dimmed = (t, x, y) -> Floor.BEDDING.grey(t, x, y) * (t < 20 ? 1 : 0.3);
+        assertSuitsAndFinds(
+                new Arena(30, dimmed, t -> List.of(new Animal(30 + 6 * t, 80, 24, 12, 0, t < 20 ? 30 : 9))), 1, 0.9);
+    }
+
+    @Test
+    void aCameraThatIsKnockedAndTurnedMakesNoObjects() {
+        Floor floor = (t, x, y) -> 150 + 60 * Math.sin(x / 9 + Math.sin(y / 23)) * Math.sin(y / 8 + Math.sin(x / 31));
+        Floor knocked = (t, x, y) -> t < 20 ? floor.grey(t, x, y) : floor.grey(t, x + 8 + 0.01 * y, y + 4 - 0.01 * x);
+        assertSuitsAndFinds(new Arena(30, knocked, t -> List.of(dark(30 + 6 * t, 80))), 1, 0.9);
+    }
+
+    @Test
+    void dimAndBleachingCellsAreFoundThoughTheyNeverLeaveTheirPlaces() {
+        IntFunction<List<Animal>> cells = t -> List.of(
+                new Animal(50 + 0.2 * t, 50, 22, 20, 0, 240),
+                new Animal(120, 100 + 0.2 * t, 22, 20, 0, 22),
+                new Animal(190 - 0.2 * t, 60, 22, 20, 0, 200 - 6 * t));
+        assertSuitsAndFinds(new Arena(30, (t, x, y) -> 5 + x / 60, cells), 3, 0.85);
+    }
+
+    @Test
+    void aStoneThatIsPushedIsNoObject() {
+        assertSuitsAndFinds(
+                new Arena(
+                        40,
+                        Floor.BEDDING,
+                        t -> List.of(dark(30 + 4 * t, 40), new Animal(t < 15 ? 120 : 130, 110, 24, 22, 0, 240))),
+                1,
+                0.9);
+    }
+
+    @Test
+    void anAnimalThatBreathesBesideOneThatRunsIsAnObject() {
+        assertSuitsAndFinds(
+                new Arena(
+                        40,
+                        Floor.BEDDING,
+                        t -> List.of(
+                                dark(30 + 4 * t, 40),
+                                new Animal(120, 110, 24 + 2 * Math.sin(t), 22 + 2 * Math.sin(t), 0, 240))),
+                2,
+                0.85);
+    }
+
+    @Test
+    void aReflectionThatComesAndGoesIsNoObject() {
+        Floor wall = (t, x, y) -> t > 10 && t < 30 && dark(30 + 4 * t, 20).covers(x, y) ? 120 : 180;
+        assertSuitsAndFinds(new Arena(40, wall, t -> List.of(dark(30 + 4 * t, 40))), 1, 0.9);
+    }
+
+    @Test
+    void aCableIsNoPartOfTheAnimal() {
+        Floor cable = (t, x, y) -> y < 80 && Math.abs(x - 120 - (5 * t - 90) * y / 80) < 1 ? 40 : 180;
+        assertFinds(new Arena(30, cable, t -> List.of(dark(30 + 5 * t, 80))), 1, 1, 0.88);
+    }
+
+    @Test
+    void aCountedAnimalIsNotLeftAtThePatchThatItBares() {
+        Floor bared = (t, x, y) -> t >= 20 && new Animal(80, 80, 27, 15, 0, 0).covers(x, y) ? 45 : 180;
+        assertFinds(new Arena(65, bared, t -> List.of(dark(20 + 3 * t, 80))), 1, 1, 0.8);
+    }
+
+    @Test
+    void theHandThatBringsACountedAnimalIsLeftOut() {
+        Floor hand = (t, x, y) -> t > 2 && t < 12 && x > 220 - 5 * t && Math.abs(y - 80) < 18 ? 90 : 180;
+        Arena arena = new Arena(45, hand, t -> t < 12 ? List.of() : List.of(dark(210 - 4 * t, 80)));
+        assertThat(arena.tracks(Arena.counted(1), false).values())
+                .singleElement()
+                .satisfies(track -> assertThat(track.keySet()).hasSize(33).startsWith(12));
+    }
+
+    @Test
+    void animalsThatTouchWhereAPartEndsKeepTheirIdentities() {
+        IntFunction<List<Animal>> pair = t ->
+                List.of(dark(25 + 0.75 * t, 50), dark(25 + 0.75 * t, 61 + 0.7 * Math.max(0, Math.abs(t - 125) - 15)));
+        assertFinds(new Arena(250, Floor.PLAIN, pair), 0, 2, 0.9);
     }
 
     @Test
