@@ -64,14 +64,12 @@ final class IdleFinder {
         int columns = width / BLOCK;
         int[] sums = new int[columns * (image.height() / BLOCK)];
         byte[] levels = image.levels();
-        for (int y = 0; y < image.height() / BLOCK * BLOCK; y++) {
-            int row = y / BLOCK * columns;
-            for (int column = 0, i = y * width; column < columns; column++) {
-                int sum = 0;
-                for (int x = 0; x < BLOCK; x++) {
-                    sum += levels[i++] & 0xff;
-                }
-                sums[row + column] += sum;
+        for (int row = 0; row < image.height() / BLOCK; row++) {
+            for (int column = 0; column < columns; column++) {
+                int corner = BLOCK * (row * width + column);
+                long upper = PackedLevels.fourByTwo(levels, corner, width);
+                long lower = PackedLevels.fourByTwo(levels, corner + 2 * width, width);
+                sums[row * columns + column] = PackedLevels.sum(upper) + PackedLevels.sum(lower);
             }
         }
         return sums;

@@ -1,6 +1,10 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.image.PlaneFilter;
 import java.util.Arrays;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What changed between two images.
@@ -16,165 +20,173 @@ record ImageChange(double moved, double mean) {
     private static final int CELL = 8;
     private static final double UNEXPLAINED = 1 / 16.0;
 
-    /** Kinds of sums: squares and products of the gradient and the difference, and the difference itself. */
-    private static final int KINDS = 7;
+    /** Pixels of a window, which has two by two cells. */
+    private static final double WINDOW = 4 * CELL * CELL;
 
     static ImageChange between(SmallImage before, SmallImage after) {
-        return new Sums(before, after).process();
+        Cells cells = new Cells(before, after);
+        return new ImageChange(cells.moved(), cells.mean());
+    }
+
+    /** The mean alone, which needs no gradients. */
+    static double meanBetween(SmallImage before, SmallImage after) {
+        return new Cells(before, after).mean();
+    }
+
+    /** Sums of the products of the difference {@code d} and the gradient {@code x, y}, which is four times that of the mean of both images. */
+    private record Products(int xx, int xy, int yy, int xd, int yd, int dd) {
+        Products plus(Products other) {
+            return new Products(
+                    xx + other.xx, xy + other.xy, yy + other.yy, xd + other.xd, yd + other.yd, dd + other.dd);
+        }
     }
 
     /**
-     * Sums over the cells of two images, gathered column by column. This looks at every pixel of a video; so its loops over a row of
-     * pixels are as plain as the JIT needs them to vectorise.
+     * The cells of two images. A movement explains no more than has changed, so gradients are computed only in the windows that have changed
+     * enough to beat the best one so far. Before a fixed camera, these are the few around its objects.
      */
-    private static final class Sums {
-        private final SmallImage before;
-        private final SmallImage after;
+    private static final class Cells {
+        private final byte[] before;
+        private final byte[] after;
         private final int width;
-        /** Levels of each image in a row of pixels, and by how much they differ. */
-        private final int[] first;
+        private final int height;
+        private final int columns;
+        private final int rows;
 
-        private final int[] second;
-        private final int[] differences;
-        /** Levels of both images together in the last three rows of pixels, by the row's number modulo three. */
-        private final int[][] both;
-        /** What is to the left and to the right of each pixel of this row; 0 at the border of the image. */
-        private final int[] left;
+        /** For each cell, an upper bound of the sum of its squared differences. */
+        private final int[] bounds;
 
-        private final int[] right;
-        /** Gradients, four times that of the mean of both images. */
-        private final int[] across;
-
-        private final int[] down;
-        /** By kind of sum and column of pixels. */
-        private final int[][] sums;
+        /** Null for the cells that were not needed yet. */
+        private final @Nullable Products[] products;
 
         private long difference;
 
-        Sums(SmallImage before, SmallImage after) {
-            this.before = before;
-            this.after = after;
+        Cells(SmallImage before, SmallImage after) {
+            this.before = before.levels();
+            this.after = after.levels();
             width = before.width();
-            first = new int[width];
-            second = new int[width];
-            differences = new int[width];
-            both = new int[3][width];
-            left = new int[width];
-            right = new int[width];
-            across = new int[width];
-            down = new int[width];
-            sums = new int[KINDS][width];
-        }
-
-        ImageChange process() {
-            int columns = width / CELL;
-            int rows = before.height() / CELL;
-            int[] last = new int[0];
-            double most = 0;
-            read(0);
-            read(1);
+            height = before.height();
+            columns = width / CELL;
+            rows = height / CELL;
+            bounds = new int[columns * rows];
+            products = new Products[bounds.length];
+            byte[] differences = differences();
             for (int row = 0; row < rows; row++) {
-                // Pixels at the border of the image have no gradient.
-                for (int y = Math.max(1, row * CELL); y < Math.min(before.height() - 1, (row + 1) * CELL); y++) {
-                    subtract(second, first, differences);
-                    differences[0] = 0;
-                    differences[width - 1] = 0;
-                    read(y + 1);
-                    sum(both[(y - 1) % 3], both[y % 3], both[(y + 1) % 3]);
+                sumRow(row, differences);
+            }
+        }
+
+        /** Absolute differences. Pixels at the border of the image have no gradient, and do not count. */
+        private byte[] differences() {
+            try (Mat first = PlaneFilter.mat(before, width, height, 1);
+                    Mat second = PlaneFilter.mat(after, width, height, 1)) {
+                opencv_core.absdiff(first, second, first);
+                byte[] differences = PlaneFilter.bytes(first);
+                Arrays.fill(differences, 0, width, (byte) 0);
+                Arrays.fill(differences, differences.length - width, differences.length, (byte) 0);
+                for (int left = 0; left < differences.length; left += width) {
+                    differences[left] = 0;
+                    differences[left + width - 1] = 0;
                 }
-                int[] cells = collect(columns);
-                for (int i = 0; row > 0 && i < KINDS * (columns - 1); i += KINDS) {
-                    most = Math.max(most, explained(last, cells, i));
+                return differences;
+            }
+        }
+
+        private void sumRow(int row, byte[] differences) {
+            for (int column = 0; column < columns; column++) {
+                int corner = CELL * (row * width + column);
+                int sum = 0;
+                long bits = 0;
+                for (int y = 0; y < CELL; y++) {
+                    long line = PackedLevels.eight(differences, corner + y * width);
+                    sum += PackedLevels.sum(line);
+                    bits |= line;
                 }
-                last = cells;
-            }
-            return new ImageChange(Math.sqrt(most), (double) difference / (rows * CELL * columns * CELL));
-        }
-
-        private void read(int y) {
-            levels(before.levels(), y * width, first);
-            levels(after.levels(), y * width, second);
-            int[] row = both[y % 3];
-            for (int x = 0; x < row.length; x++) {
-                row[x] = first[x] + second[x];
+                bounds[row * columns + column] = sum * PackedLevels.ceiling(bits);
+                difference += sum;
             }
         }
 
-        private static void levels(byte[] image, int from, int[] into) {
-            for (int x = 0; x < into.length; x++) {
-                into[x] = image[from + x] & 0xff;
-            }
+        double mean() {
+            return (double) difference / (rows * CELL * columns * CELL);
         }
 
-        /** Adds this row of pixels to the sums. */
-        private void sum(int[] above, int[] here, int[] below) {
-            // A loop that reads one array at two places is not vectorised.
-            System.arraycopy(here, 2, right, 1, width - 2);
-            System.arraycopy(here, 0, left, 1, width - 2);
-            subtract(right, left, across);
-            subtract(below, above, down);
-            down[0] = 0;
-            down[width - 1] = 0;
-            add(across, across, sums[0]);
-            add(across, down, sums[1]);
-            add(down, down, sums[2]);
-            add(across, differences, sums[3]);
-            add(down, differences, sums[4]);
-            add(differences, differences, sums[5]);
-            int[] all = sums[6];
-            for (int x = 0; x < all.length; x++) {
-                all[x] += Math.abs(differences[x]);
+        /** A window is known by its upper left cell. */
+        double moved() {
+            if (rows < 2 || columns < 2) {
+                return 0;
             }
-        }
-
-        private static void subtract(int[] a, int[] b, int[] into) {
-            for (int x = 0; x < into.length; x++) {
-                into[x] = a[x] - b[x];
-            }
-        }
-
-        private static void add(int[] a, int[] b, int[] products) {
-            for (int x = 0; x < products.length; x++) {
-                products[x] += a[x] * b[x];
-            }
-        }
-
-        /** Takes the sums of each cell from those of its columns, which begin anew. */
-        private int[] collect(int columns) {
-            int[] cells = new int[KINDS * columns];
-            for (int kind = 0; kind < KINDS; kind++) {
-                int[] ofKind = sums[kind];
-                for (int column = 0; column < columns; column++) {
-                    int sum = 0;
-                    for (int x = column * CELL; x < (column + 1) * CELL; x++) {
-                        sum += ofKind[x];
-                    }
-                    cells[column * KINDS + kind] = sum;
-                    difference += kind == KINDS - 1 ? sum : 0;
+            double[] limits = new double[bounds.length];
+            int likeliest = 0;
+            for (int row = 0; row < rows - 1; row++) {
+                for (int window = row * columns; window < (row + 1) * columns - 1; window++) {
+                    int below = window + columns;
+                    int squares = bounds[window] + bounds[window + 1] + bounds[below] + bounds[below + 1];
+                    limits[window] = (1 + UNEXPLAINED) * squares / WINDOW;
+                    likeliest = limits[window] > limits[likeliest] ? window : likeliest;
                 }
-                Arrays.fill(ofKind, 0);
             }
-            return cells;
+            double most = explained(likeliest);
+            for (int window = 0; window < limits.length; window++) {
+                if (limits[window] > most) {
+                    most = Math.max(most, explained(window));
+                }
+            }
+            return Math.sqrt(most);
         }
-    }
 
-    /** Mean square of the change that counts in the window of four cells. */
-    private static double explained(int[] above, int[] cells, int i) {
-        double change = mean(above, cells, i + 5);
-        if (change == 0) {
-            return 0;
+        /** Mean square of the change that counts in a window. */
+        private double explained(int window) {
+            int below = window + columns;
+            Products sums = products(window)
+                    .plus(products(window + 1))
+                    .plus(products(below))
+                    .plus(products(below + 1));
+            // One is added for pixels without a gradient.
+            double xx = sums.xx() / WINDOW / 16 + 1;
+            double xy = sums.xy() / WINDOW / 16;
+            double yy = sums.yy() / WINDOW / 16 + 1;
+            double xd = sums.xd() / WINDOW / 4;
+            double yd = sums.yd() / WINDOW / 4;
+            double moved = (yy * xd * xd - 2 * xy * xd * yd + xx * yd * yd) / (xx * yy - xy * xy);
+            return moved + UNEXPLAINED * sums.dd() / WINDOW;
         }
-        // One is added for pixels without a gradient.
-        double xx = mean(above, cells, i) / 16 + 1;
-        double xy = mean(above, cells, i + 1) / 16;
-        double yy = mean(above, cells, i + 2) / 16 + 1;
-        double xd = mean(above, cells, i + 3) / 4;
-        double yd = mean(above, cells, i + 4) / 4;
-        double moved = (yy * xd * xd - 2 * xy * xd * yd + xx * yd * yd) / (xx * yy - xy * xy);
-        return moved + UNEXPLAINED * change;
-    }
 
-    private static double mean(int[] above, int[] cells, int i) {
-        return ((double) above[i] + above[i + KINDS] + cells[i] + cells[i + KINDS]) / (4 * CELL * CELL);
+        private Products products(int cell) {
+            Products known = products[cell];
+            if (known == null) {
+                known = sumProducts(cell % columns * CELL, cell / columns * CELL);
+                products[cell] = known;
+            }
+            return known;
+        }
+
+        private Products sumProducts(int left, int top) {
+            int xx = 0;
+            int xy = 0;
+            int yy = 0;
+            int xd = 0;
+            int yd = 0;
+            int dd = 0;
+            for (int y = Math.max(1, top); y < Math.min(height - 1, top + CELL); y++) {
+                int end = y * width + Math.min(width - 1, left + CELL);
+                for (int i = y * width + Math.max(1, left); i < end; i++) {
+                    int across = both(i + 1) - both(i - 1);
+                    int down = both(i + width) - both(i - width);
+                    int change = (after[i] & 0xff) - (before[i] & 0xff);
+                    xx += across * across;
+                    xy += across * down;
+                    yy += down * down;
+                    xd += across * change;
+                    yd += down * change;
+                    dd += change * change;
+                }
+            }
+            return new Products(xx, xy, yy, xd, yd, dd);
+        }
+
+        private int both(int pixel) {
+            return (before[pixel] & 0xff) + (after[pixel] & 0xff);
+        }
     }
 }

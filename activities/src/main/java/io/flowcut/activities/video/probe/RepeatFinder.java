@@ -52,7 +52,7 @@ final class RepeatFinder {
             frames++;
             repeats++;
             moved += change.moved();
-            noise += ImageChange.between(previous, image).mean();
+            noise += ImageChange.meanBetween(previous, image);
             previous = image;
         } else {
             // The frames before changed little by little.

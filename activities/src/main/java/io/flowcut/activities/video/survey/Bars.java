@@ -1,9 +1,13 @@
 package io.flowcut.activities.video.survey;
 
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
  * Finds the bars around the image of a letterboxed or pillarboxed video. Darkness alone makes no bar, or night scenes would be
@@ -35,11 +39,17 @@ public final class Bars {
 
     private static final int DETAIL_EVERY = 8;
 
+    /** Frames that a byte can count. */
+    private static final int MOST_RECENT = 255;
+
     private final int width;
     private final int height;
 
     /** For each pixel the frames in which it differs from the darkest corner. */
     private final int[] differs;
+
+    /** The same for the frames that are not yet counted there. OpenCV adds bytes many at a time. */
+    private final byte[] recent;
 
     /** Sums of the second derivative along each row and each column. */
     private final double[] rowDetail;
@@ -52,6 +62,7 @@ public final class Bars {
         this.width = width;
         this.height = height;
         differs = new int[width * height];
+        recent = new byte[width * height];
         rowDetail = new double[height];
         columnDetail = new double[width];
     }
@@ -60,23 +71,52 @@ public final class Bars {
         int bar = Math.min(
                 Math.min(frame.at(0, 0), frame.at(width, 0)), Math.min(frame.at(0, height), frame.at(width, height)));
         black &= bar <= BLACK;
-        byte[] levels = frame.levels();
-        for (int i = 0; i < differs.length; i++) {
-            differs[i] += (NOISE - Math.abs((levels[i] & 0xff) - bar)) >>> 31;
+        try (Mat levels = frame.mat();
+                Mat beyond = new Mat();
+                Mat counts = PlaneFilter.mat(recent, width, height, 1)) {
+            opencv_imgproc.threshold(levels, beyond, bar + NOISE, 1, opencv_imgproc.THRESH_BINARY);
+            opencv_core.add(counts, beyond, counts);
+            opencv_imgproc.threshold(levels, beyond, bar - NOISE - 1, 1, opencv_imgproc.THRESH_BINARY_INV);
+            opencv_core.add(counts, beyond, counts);
+            counts.data().get(recent);
         }
         if (frames++ % DETAIL_EVERY == 0) {
             for (int y = 0; y < height; y++) {
-                for (int x = 0; x < width; x++) {
-                    int twice = 2 * frame.at(x, y);
-                    rowDetail[y] += Math.abs(frame.at(x - 1, y) + frame.at(x + 1, y) - twice);
-                    columnDetail[x] += Math.abs(frame.at(x, y - 1) + frame.at(x, y + 1) - twice);
-                }
+                addDetail(frame.levels(), y);
             }
         }
+        if (frames % MOST_RECENT == 0) {
+            countRecent();
+        }
+    }
+
+    private void addDetail(byte[] levels, int y) {
+        int row = y * width;
+        int above = Math.max(0, y - 1) * width;
+        int below = Math.min(height - 1, y + 1) * width;
+        int left = levels[row] & 0xff;
+        int here = left;
+        int detail = 0;
+        for (int x = 0; x < width; x++) {
+            int right = x + 1 < width ? levels[row + x + 1] & 0xff : here;
+            detail += Math.abs(left + right - 2 * here);
+            columnDetail[x] += Math.abs((levels[above + x] & 0xff) + (levels[below + x] & 0xff) - 2 * here);
+            left = here;
+            here = right;
+        }
+        rowDetail[y] += detail;
+    }
+
+    private void countRecent() {
+        for (int i = 0; i < differs.length; i++) {
+            differs[i] += recent[i] & 0xff;
+        }
+        Arrays.fill(recent, (byte) 0);
     }
 
     /** The image between the bars, in the area that the frames were reduced from; empty where there are none. */
     public Optional<Box> finish(Box area) {
+        countRecent();
         Box all = new Box(0, 0, width, height);
         // With bars on all sides, the edge of one pair may be long enough only when the other pair is gone.
         Box image = crop(crop(crop(all, /* rows= */ true), /* rows= */ false), /* rows= */ true);

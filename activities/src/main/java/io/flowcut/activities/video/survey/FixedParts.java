@@ -7,12 +7,14 @@ import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.bytedeco.javacpp.FloatPointer;
-import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.Rect;
 import org.bytedeco.opencv.opencv_video.DISOpticalFlow;
 
 /**
@@ -55,12 +57,17 @@ final class FixedParts {
 
     private static final double TEXTURED = 0.03;
 
+    /** The share of changed pixels below which a block is at rest; far less than moving texture changes. */
+    private static final double CHANGED = TEXTURED / 4;
+
     private final List<Grey> frames;
     private final int width;
     private final int height;
     private final boolean[] across;
     private final boolean[] down;
-    private final boolean[] constant;
+
+    /** 1 for the pixels that stay within the noise of the first frame, else 0. */
+    private final byte[] constant;
 
     /** @param sure whether one window is evidence enough */
     record Part(Box area, boolean sure) {}
@@ -71,31 +78,67 @@ final class FixedParts {
         height = frames.get(0).height();
         across = fixedEdges(1);
         down = fixedEdges(width);
-        constant = new boolean[width * height];
-        Arrays.fill(constant, true);
-        byte[] first = frames.get(0).levels();
-        for (Grey frame : frames) {
-            for (int i = 0; i < constant.length; i++) {
-                constant[i] &= Math.abs((frame.levels()[i] & 0xff) - (first[i] & 0xff)) <= NOISE;
+        constant = constant(frames);
+    }
+
+    private static byte[] constant(List<Grey> frames) {
+        try (Mat first = frames.get(0).mat();
+                Mat change = first.clone();
+                Mat most = new Mat()) {
+            opencv_core.absdiff(first, first, most);
+            for (Grey frame : frames.subList(1, frames.size())) {
+                change.data().put(frame.levels());
+                opencv_core.absdiff(first, change, change);
+                opencv_core.max(most, change, most);
             }
+            opencv_imgproc.threshold(most, most, NOISE, 1, opencv_imgproc.THRESH_BINARY_INV);
+            return PlaneFilter.bytes(most);
         }
     }
 
     /** The pixels at which the gradient is strong in all frames, and never doubles. */
     private boolean[] fixedEdges(int step) {
         boolean[] fixed = new boolean[width * height];
-        for (int i = step; i < fixed.length - step; i++) {
-            int sign = Integer.signum(gradient(frames.get(0), i, step));
-            int least = Integer.MAX_VALUE;
-            int most = 0;
-            for (int t = 0; t < frames.size() && least > EDGE; t++) {
-                int gradient = sign * gradient(frames.get(t), i, step);
-                least = Math.min(least, gradient);
-                most = Math.max(most, gradient);
-            }
-            fixed[i] = least > EDGE && most < 2 * least && i % width > 0 && i % width < width - 1;
+        byte[] strong;
+        try (Mat steepness = steepness(step)) {
+            opencv_imgproc.threshold(steepness, steepness, EDGE, 1, opencv_imgproc.THRESH_BINARY);
+            strong = PlaneFilter.bytes(steepness);
+        }
+        for (int i = 0; i < strong.length; i = strong[i] == 0 ? endOfRun(strong, i, strong.length) : i + 1) {
+            fixed[i] = strong[i] != 0 && isFixedEdge(i, step);
         }
         return fixed;
+    }
+
+    private boolean isFixedEdge(int pixel, int step) {
+        int sign = Integer.signum(gradient(frames.get(0), pixel, step));
+        int least = Integer.MAX_VALUE;
+        int most = 0;
+        for (int t = 0; t < frames.size() && least > EDGE; t++) {
+            int gradient = sign * gradient(frames.get(t), pixel, step);
+            least = Math.min(least, gradient);
+            most = Math.max(most, gradient);
+        }
+        return least > EDGE && most < 2 * least && pixel % width > 0 && pixel % width < width - 1;
+    }
+
+    /** The magnitude of {@link #gradient} in the first frame, and 0 where that has none. The caller closes it. */
+    private Mat steepness(int step) {
+        Grey first = frames.get(0);
+        int inner = Math.max(0, width * height - 2 * step);
+        Mat behind = first.mat();
+        try (Mat ahead = first.mat()) {
+            behind.data().position(step).put(first.levels(), 0, inner);
+            ahead.data().position(step).put(first.levels(), width * height - inner, inner);
+            opencv_core.absdiff(behind, ahead, behind);
+            return behind;
+        }
+    }
+
+    /** The first pixel that differs from the one at {@code first}, or {@code end}. The JDK compares many pixels at a time. */
+    private static int endOfRun(byte[] mask, int first, int end) {
+        int last = Arrays.mismatch(mask, first, end - 1, mask, first + 1, end);
+        return last < 0 ? end : first + last + 1;
     }
 
     private static int gradient(Grey frame, int pixel, int step) {
@@ -124,7 +167,7 @@ final class FixedParts {
             }
         }
         List<Part> parts = new ArrayList<>();
-        for (Box area : components(joined.pixels(), new int[width * height])) {
+        for (Box area : boxes(joined.pixels(), PlaneFilter.regions(joined.pixels(), width, height))) {
             int edges = count(area, i -> across[i] || down[i]);
             int rarer = Math.min(count(area, i -> across[i]), count(area, i -> down[i]));
             if (area.height() <= height / 3
@@ -163,15 +206,9 @@ final class FixedParts {
 
     /** @param roughness the steepest gradient within a panel */
     private List<Box> panels(int roughness) {
-        Grey first = frames.get(0);
-        byte[] plain = new byte[width * height];
-        for (int i = width; i < plain.length - width; i++) {
-            boolean smooth =
-                    constant[i] && Math.abs(gradient(first, i, 1)) + Math.abs(gradient(first, i, width)) <= roughness;
-            plain[i] = (byte) (smooth ? 1 : 0);
-        }
-        int[] labels = new int[plain.length];
-        List<Box> found = components(plain, labels);
+        byte[] plain = plain(roughness);
+        int[] labels = PlaneFilter.regions(plain, width, height);
+        List<Box> found = boxes(plain, labels);
         List<Box> panels = new ArrayList<>();
         for (int k = 0; k < found.size(); k++) {
             Box area = found.get(k);
@@ -188,6 +225,22 @@ final class FixedParts {
         return panels;
     }
 
+    /** The constant pixels whose gradient is no steeper than this. */
+    private byte[] plain(int roughness) {
+        try (Mat smooth = steepness(1);
+                Mat vertical = steepness(width);
+                Mat unchanged = PlaneFilter.mat(constant, width, height, 1)) {
+            opencv_core.add(smooth, vertical, smooth);
+            opencv_imgproc.threshold(smooth, smooth, roughness, 1, opencv_imgproc.THRESH_BINARY_INV);
+            opencv_core.min(smooth, unchanged, smooth);
+            byte[] plain = PlaneFilter.bytes(smooth);
+            // The first and the last row have no gradient.
+            Arrays.fill(plain, 0, width, (byte) 0);
+            Arrays.fill(plain, plain.length - width, plain.length, (byte) 0);
+            return plain;
+        }
+    }
+
     private Box grown(Box area, int by) {
         return area.grown(by, by).within(new Box(0, 0, width, height));
     }
@@ -202,23 +255,41 @@ final class FixedParts {
         return count;
     }
 
-    /** The boxes of the connected regions of a mask; {@code labels} gets their numbers, from 1. */
-    private List<Box> components(byte[] mask, int[] labels) {
-        try (Mat inside = PlaneFilter.mat(mask, width, height, 1);
-                Mat numbered = new Mat();
-                Mat statistics = new Mat();
-                Mat centres = new Mat()) {
-            int count = opencv_imgproc.connectedComponentsWithStats(
-                    inside, numbered, statistics, centres, 4, opencv_core.CV_32S);
-            int[] boxes = new int[count * statistics.cols()];
-            new IntPointer(statistics.data()).get(boxes);
-            new IntPointer(numbered.data()).get(labels);
-            List<Box> areas = new ArrayList<>();
-            for (int at = statistics.cols(); at < boxes.length; at += statistics.cols()) {
-                areas.add(new Box(boxes[at], boxes[at + 1], boxes[at + 2], boxes[at + 3]));
+    /**
+     * The boxes of the connected regions of a mask, in the order of their labels. They are gathered run by run: OpenCV's statistics visit every
+     * pixel, and take several times as long as its labels.
+     */
+    private List<Box> boxes(byte[] mask, int[] labels) {
+        Map<Integer, Box> boxes = new TreeMap<>();
+        for (int y = 0; y < height; y++) {
+            int row = y * width;
+            int first = row;
+            while (first < row + width) {
+                int end = endOfRun(mask, first, row + width);
+                if (mask[first] != 0) {
+                    boxes.merge(labels[first], new Box(first - row, y, end - first, 1), Box::with);
+                }
+                first = end;
             }
-            return areas;
         }
+        return List.copyOf(boxes.values());
+    }
+
+    /** Whether two thirds of the blocks have hardly changed. No optical flow is needed then to see that the scene stays in its place. */
+    private boolean sceneRests() {
+        int resting = 0;
+        try (Mat unchanged = PlaneFilter.mat(constant, width, height, 1)) {
+            for (int row = 0; row < BLOCKS; row++) {
+                for (int column = 0; column < BLOCKS; column++) {
+                    try (Rect area = new Rect(
+                                    column * width / BLOCKS, row * height / BLOCKS, width / BLOCKS, height / BLOCKS);
+                            Mat block = new Mat(unchanged, area)) {
+                        resting += opencv_core.countNonZero(block) > (1 - CHANGED) * area.area() ? 1 : 0;
+                    }
+                }
+            }
+        }
+        return 3 * resting >= 2 * BLOCKS * BLOCKS;
     }
 
     /**
@@ -226,6 +297,9 @@ final class FixedParts {
      * stays in its place, and on plain ground a passing car may have most of the texture.
      */
     boolean sceneMoves(List<Part> parts) {
+        if (sceneRests()) {
+            return false;
+        }
         double scale = (double) FLOW_SIDE / Math.max(width, height);
         // OpenCV's pyramid needs some pixels each way.
         int columns = (int) Math.max(32, width * scale);

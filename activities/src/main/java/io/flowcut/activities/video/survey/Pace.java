@@ -47,31 +47,52 @@ public final class Pace {
     /** Takes the next frame, and says whether a step begins with it. */
     public boolean add(Grey frame) {
         Grey small = frame.within(SIDE);
-        boolean moved = last == null || shift(last, small) > STEP;
+        boolean moved = last == null || hasStepped(last, small);
         steps.set(frames++, moved);
         last = moved ? small : last;
         return moved;
     }
 
-    private static double shift(Grey before, Grey after) {
-        double most = 0;
+    private static boolean hasStepped(Grey before, Grey after) {
         for (int top = 0; top < before.height(); top += CELL) {
             for (int left = 0; left < before.width(); left += CELL) {
-                int change = 0;
-                int gradient = 0;
-                for (int y = top; y < top + CELL; y++) {
-                    for (int x = left; x < left + CELL; x++) {
-                        int difference = after.at(x, y) - before.at(x, y);
-                        int across = before.across(x, y) + after.across(x, y);
-                        int down = before.down(x, y) + after.down(x, y);
-                        change += difference * difference;
-                        gradient += across * across + down * down;
-                    }
+                int change = change(before, after, left, top);
+                // Most cells have changed too little for a step, whatever their gradient is.
+                if (shift(change, 0) > STEP && shift(change, gradient(before, after, left, top)) > STEP) {
+                    return true;
                 }
-                most = Math.max(most, change / (gradient / 16.0 + NOISE * CELL * CELL));
             }
         }
-        return Math.sqrt(most);
+        return false;
+    }
+
+    private static double shift(int change, int gradient) {
+        return Math.sqrt(change / (gradient / 16.0 + NOISE * CELL * CELL));
+    }
+
+    /** The sum of the squared differences in a cell. */
+    private static int change(Grey before, Grey after, int left, int top) {
+        int change = 0;
+        for (int y = top; y < top + CELL; y++) {
+            for (int x = left; x < left + CELL; x++) {
+                int difference = after.at(x, y) - before.at(x, y);
+                change += difference * difference;
+            }
+        }
+        return change;
+    }
+
+    /** The sum of the squared gradients in a cell, each four times that of the mean of both frames. */
+    private static int gradient(Grey before, Grey after, int left, int top) {
+        int gradient = 0;
+        for (int y = top; y < top + CELL; y++) {
+            for (int x = left; x < left + CELL; x++) {
+                int across = before.across(x, y) + after.across(x, y);
+                int down = before.down(x, y) + after.down(x, y);
+                gradient += across * across + down * down;
+            }
+        }
+        return gradient;
     }
 
     /**
