@@ -1,9 +1,11 @@
 package io.flowcut.activities.video.decode;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
 import org.bytedeco.ffmpeg.global.avutil;
@@ -13,6 +15,9 @@ import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.javacpp.PointerPointer;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.MatVector;
 import org.jspecify.annotations.Nullable;
 
 /** Scales decoded frames of any pixel format, and converts them to 8 bits a colour. Working memory is kept. */
@@ -23,6 +28,15 @@ public final class FrameConverter implements AutoCloseable {
     private static final int ALIGNMENT = 64;
 
     private static final String UNKNOWN_FORMAT = "the frame's pixel format cannot be converted";
+
+    /** The usual formats of video. */
+    private static final Set<Integer> USUAL = Set.of(
+            avutil.AV_PIX_FMT_YUV420P,
+            avutil.AV_PIX_FMT_YUVJ420P,
+            avutil.AV_PIX_FMT_YUV422P,
+            avutil.AV_PIX_FMT_YUVJ422P,
+            avutil.AV_PIX_FMT_YUV444P,
+            avutil.AV_PIX_FMT_YUVJ444P);
 
     private @Nullable SwsContext context;
     /** The planes of the result, one after the other, each with a spare row. */
@@ -38,6 +52,40 @@ public final class FrameConverter implements AutoCloseable {
      */
     RgbImage convert(AVFrame frame, FrameSize size, boolean toneMapped) {
         ToneMap hdr = ToneMap.of(frame).filter(any -> toneMapped).orElse(null);
+        return hdr == null && planesAreExact(frame, size) ? fromPlanes(frame, size) : packed(frame, size, hdr);
+    }
+
+    /** Where it blends two rows with uneven weights, FFmpeg rounds packed pixels in another way. Stored labels were made from those. */
+    private static boolean planesAreExact(AVFrame frame, FrameSize size) {
+        boolean sameRows = size.height() == frame.height() && size.height() % 2 == 0;
+        boolean reduced = 4 * size.height() <= 3 * frame.height();
+        return USUAL.contains(frame.format()) && (sameRows || reduced);
+    }
+
+    /** With exact rounding, FFmpeg has vector code only for planes. To interleave them afterwards is several times as fast as {@link #packed}. */
+    private RgbImage fromPlanes(AVFrame frame, FrameSize size) {
+        SwsContext scaler = prepare(frame, size, avutil.AV_PIX_FMT_GBRP, FLAGS | swscale.SWS_BILINEAR);
+        setColourSpace(scaler, frame);
+        if (scale(scaler, frame, size.width(), size.height(), 3) != size.height()) {
+            throw new IllegalStateException(UNKNOWN_FORMAT);
+        }
+        try (Mat green = plane(0, size);
+                Mat blue = plane(1, size);
+                Mat red = plane(2, size);
+                MatVector planes = new MatVector(red, green, blue);
+                Mat pixels = new Mat()) {
+            opencv_core.merge(planes, pixels);
+            return new RgbImage(size.width(), size.height(), PlaneFilter.bytes(pixels));
+        }
+    }
+
+    /** A plane of {@link #rows}, not copied. */
+    private Mat plane(int index, FrameSize size) {
+        return new Mat(size.height(), size.width(), opencv_core.CV_8UC1, row(index * (size.height() + 1)), stride);
+    }
+
+    /** Converts any format. */
+    RgbImage packed(AVFrame frame, FrameSize size, @Nullable ToneMap hdr) {
         int rowBytes = 3 * size.width();
         // FFmpeg 8.0 gets the colours wrong when it converts to 16 bits bilinearly.
         SwsContext scaler = hdr == null

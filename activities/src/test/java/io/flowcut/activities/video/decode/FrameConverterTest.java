@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.global.avutil;
@@ -57,6 +58,29 @@ class FrameConverterTest {
             assertThat(high).isLessThanOrEqualTo(132);
         } finally {
             avutil.av_frame_free(frame);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void theFastConversionGivesThePixelsOfTheGeneralOne(int format) {
+        avutil.av_log_set_level(avutil.AV_LOG_QUIET);
+        for (int height : new int[] {HEIGHT, HEIGHT + 1}) {
+            AVFrame frame = avutil.av_frame_alloc().width(WIDTH).height(height).format(format);
+            try (FrameConverter converter = new FrameConverter()) {
+                assertThat(avutil.av_frame_get_buffer(frame, 0)).isZero();
+                byte[] noise = new byte[(int) frame.buf(0).size()];
+                new Random(1).nextBytes(noise);
+                frame.buf(0).data().put(noise);
+                for (int longest = WIDTH; longest > 20; longest -= 2) {
+                    FrameSize size = new FrameSize(WIDTH, height).within(longest);
+                    assertThat(converter.convert(frame, size, false).pixels())
+                            .as("%s", size)
+                            .isEqualTo(converter.packed(frame, size, null).pixels());
+                }
+            } finally {
+                avutil.av_frame_free(frame);
+            }
         }
     }
 }
