@@ -25,11 +25,18 @@ final class FileCursor implements AutoCloseable {
     private @Nullable VideoDecoder decoder;
     private int current = NONE;
 
+    /** Whether the move under way may leave frames out. */
+    private boolean skipping;
+
+    /** False where time stamps cannot tell which frames were left out, or once that has led to a wrong frame. */
+    private boolean skippable;
+
     /** @param opener is called by the first move, since it may have to fetch the file */
     FileCursor(VideoIndex.File index, Supplier<VideoDecoder> opener) {
         this.index = index;
         this.opener = opener;
         seekable = index.seekable();
+        skippable = index.seekable();
     }
 
     /** The frame that the decoder holds; negative where it holds none. */
@@ -53,9 +60,11 @@ final class FileCursor implements AutoCloseable {
     /**
      * Decodes a frame; false when the frames that come out are not those of the index.
      *
+     * @param skip whether frames on the way may be left out where no other depends on them
      * @param decoded is told each frame on the way, while the decoder holds it
      */
-    boolean moveTo(int wanted, IntConsumer decoded) {
+    boolean moveTo(int wanted, boolean skip, IntConsumer decoded) {
+        skipping = skip && skippable;
         // It tells whether the file can be sought in.
         decoder();
         int key = lastKeyAtOrBefore(wanted);
@@ -67,6 +76,7 @@ final class FileCursor implements AutoCloseable {
             return true;
         }
         close();
+        skipping = false;
         return forward(wanted, decoded);
     }
 
@@ -93,12 +103,24 @@ final class FileCursor implements AutoCloseable {
     }
 
     private boolean forward(int wanted, IntConsumer decoded) {
+        long[] timestamps = index.timestamps();
         while (current < wanted) {
-            if (!decoder().next() || decoder().timestamp() != index.timestamps()[current + 1]) {
+            boolean more = skipping
+                    ? decoder().nextTowards(timestamps[wanted])
+                    : decoder().next();
+            int end = skipping ? wanted + 1 : current + 2;
+            int reached = more
+                    ? Arrays.binarySearch(
+                            timestamps, current + 1, end, decoder().timestamp())
+                    : UNKNOWN;
+            if (reached < 0) {
                 current = UNKNOWN;
+                skippable = false;
+                skipping = false;
                 return false;
             }
-            decoded.accept(++current);
+            current = reached;
+            decoded.accept(current);
         }
         return true;
     }

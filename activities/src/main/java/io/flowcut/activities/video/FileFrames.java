@@ -32,10 +32,12 @@ final class FileFrames implements FrameSource {
     private final SharedDecoders decoders;
     private final SharedDecoders.File shared;
     private final FrameConverter converter;
+    private final ReadingPattern pattern = new ReadingPattern();
+    private final boolean damaged;
 
     FileFrames(Storage storage, VideoInfo info, VideoIndex.File index, FrameSize size, SharedDecoders decoders) {
         // What a decoder makes of damage depends on the frames before, and labels must not depend on who read those.
-        boolean damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
+        damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
         this.decoders = damaged ? SharedDecoders.unshared() : decoders;
         this.storage = storage;
         this.index = index;
@@ -82,7 +84,8 @@ final class FileFrames implements FrameSource {
         if (shared.entry().isPresent() && !storage.files().stat(file).equals(shared.entry())) {
             throw changed(file);
         }
-        try (DecodedFrame frame = decoders.read(shared, wanted, () -> new FileCursor(index, this::open))
+        boolean passing = !damaged && pattern.passesThrough(wanted);
+        try (DecodedFrame frame = decoders.read(shared, wanted, passing, () -> new FileCursor(index, this::open))
                 .orElseThrow(() -> FlowCutException.badInput(
                         file, "frame " + wanted + " cannot be decoded as it was when the video was probed"))) {
             return frame.image(converter, size, index.toneMapped(), file.toString());

@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -41,7 +43,7 @@ public final class SharedDecoders implements AutoCloseable {
     private final List<File> readers = new ArrayList<>();
 
     private long used;
-    private long decoded;
+    private final LongAdder decoded = new LongAdder();
 
     /**
      * @param digest tells its content, and how that is read
@@ -108,10 +110,11 @@ public final class SharedDecoders implements AutoCloseable {
     /**
      * A frame, which the caller closes.
      *
+     * @param passing whether no frame is kept, so that those which the wanted one does not depend on need not be decoded
      * @param open makes a further cursor in the file, at once
      * @return empty when the frames that come out are not those of the file's index
      */
-    Optional<DecodedFrame> read(File file, int wanted, Supplier<FileCursor> open) {
+    Optional<DecodedFrame> read(File file, int wanted, boolean passing, Supplier<FileCursor> open) {
         Shared decoder;
         synchronized (this) {
             do {
@@ -123,9 +126,14 @@ public final class SharedDecoders implements AutoCloseable {
             } while (!take(decoder));
         }
         FileCursor cursor = decoder.cursor;
+        IntConsumer onTheWay = index -> {
+            decoded.increment();
+            if (!passing) {
+                keep(new Frame(file, index), cursor.decoder());
+            }
+        };
         try {
-            boolean there = cursor.position() == wanted
-                    || cursor.moveTo(wanted, index -> keep(new Frame(file, index), cursor.decoder()));
+            boolean there = cursor.position() == wanted || cursor.moveTo(wanted, passing, onTheWay);
             return there ? Optional.of(DecodedFrame.of(cursor.decoder())) : Optional.empty();
         } finally {
             giveBack(decoder);
@@ -175,7 +183,6 @@ public final class SharedDecoders implements AutoCloseable {
     }
 
     private synchronized void keep(Frame frame, VideoDecoder decoder) {
-        decoded++;
         long bytes = Math.max(DecodedFrame.bytes(decoder), limit / MOST_KEPT);
         if (bytes <= 0 || FEWEST_KEPT * bytes > limit || frames.containsKey(frame)) {
             return;
@@ -194,8 +201,8 @@ public final class SharedDecoders implements AutoCloseable {
     }
 
     /** How many frames were decoded so far. */
-    synchronized long decoded() {
-        return decoded;
+    long decoded() {
+        return decoded.sum();
     }
 
     /** Frees all that no reader is using at the moment. */

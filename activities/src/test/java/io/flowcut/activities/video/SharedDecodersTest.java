@@ -2,6 +2,7 @@ package io.flowcut.activities.video;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -9,6 +10,7 @@ import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,10 @@ class SharedDecodersTest {
                 .showing(t -> Pictures.moving(96, 80, t / 4, 1, 0))
                 .keyEvery(keyEvery)
                 .write(folder.resolve("clip.mp4"), FRAMES);
+        probe(file);
+    }
+
+    private void probe(Path file) {
         video = new VideoProber(storage)
                 .probe(new VideoSource("clip", file.toUri().toString(), Optional.empty()));
         try (FrameSource frames = VideoIndex.open(video, storage)) {
@@ -90,6 +96,27 @@ class SharedDecodersTest {
             }
         } finally {
             threads.shutdownNow();
+        }
+    }
+
+    /**
+     * The encoder of the tests makes no B-frames of H.264. This clip is from {@code ffmpeg -f lavfi -i testsrc2=s=96x80 -frames:v 96 -crf 38
+     * -x264-params keyint=40:bframes=3:b-adapt=0:open-gop=1}.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 7})
+    void aSampleOfTheFramesHasTheSamePixelsAndDecodesFewer(int step) throws Exception {
+        byte[] clip = Resources.toByteArray(Resources.getResource("video/b-frames.mp4"));
+        probe(Files.write(folder.resolve("clip.mp4"), clip));
+
+        try (SharedDecoders decoders = new SharedDecoders(10 << 20, Long.MAX_VALUE);
+                FrameSource frames = VideoIndex.open(video, storage, Integer.MAX_VALUE, decoders)) {
+            for (int t = 0; t < FRAMES; t += step) {
+                assertThat(frames.read(t).pixels()).as("frame %d", t).isEqualTo(expected.get(t));
+            }
+            assertThat(decoders.decoded()).isLessThan(FRAMES * 3 / 4);
+            // The frames that were left out are there for the next reader.
+            IntStream.of(5, 2, 0).forEach(chunk -> readChunk(chunk, decoders));
         }
     }
 }

@@ -31,6 +31,9 @@ public final class VideoDecoder implements AutoCloseable {
     private int errorsAtEnd;
     private long damaged;
 
+    /** The highest time stamp of a packet since the last seek. */
+    private long latest = Long.MIN_VALUE;
+
     /**
      * @param file what messages call it
      * @throws FlowCutException of type BadInput when the file is missing, no video, or of a kind that is not known or not allowed;
@@ -79,6 +82,11 @@ public final class VideoDecoder implements AutoCloseable {
 
     /** Decodes the next frame; false at the end. */
     public boolean next() {
+        return nextTowards(Long.MIN_VALUE);
+    }
+
+    /** Like {@link #next}, but may leave out frames before a time stamp that no other frame depends on. */
+    public boolean nextTowards(long wanted) {
         while (true) {
             int result = avcodec.avcodec_receive_frame(codec, frame);
             if (result == 0 || result == avutil.AVERROR_EOF()) {
@@ -88,7 +96,7 @@ public final class VideoDecoder implements AutoCloseable {
                 damaged++;
             }
             if (!flushing) {
-                feed();
+                feed(wanted);
             } else if (++errorsAtEnd > MAX_ERRORS_AT_END) {
                 return false;
             }
@@ -96,14 +104,28 @@ public final class VideoDecoder implements AutoCloseable {
     }
 
     /** Gives the decoder the next packet of the stream, or tells it that there is none. */
-    private void feed() {
+    private void feed(long wanted) {
         flushing = !container.read(packet);
         if (flushing) {
             avcodec.avcodec_send_packet(codec, null);
-        } else if (avcodec.avcodec_send_packet(codec, packet) < 0) {
-            damaged++;
+        } else {
+            codec.skip_frame(maySkip(packet.pts(), wanted) ? avcodec.AVDISCARD_NONREF : avcodec.AVDISCARD_DEFAULT);
+            latest = Math.max(latest, packet.pts());
+            if (avcodec.avcodec_send_packet(codec, packet) < 0) {
+                damaged++;
+            }
         }
         avcodec.av_packet_unref(packet);
+    }
+
+    /**
+     * Some files stamp their packets in the order of decoding, so only a stamp below an earlier one surely tells when its frame is shown. And only
+     * H.264 is known to mark all frames that others depend on: in HEVC, a higher temporal layer may use an unmarked one.
+     */
+    private boolean maySkip(long timestamp, long wanted) {
+        return timestamp != avutil.AV_NOPTS_VALUE
+                && timestamp < Math.min(wanted, latest)
+                && codec.codec_id() == avcodec.AV_CODEC_ID_H264;
     }
 
     /** Goes to a key frame at or before a time stamp, in units of the time base; false when that fails. */
@@ -112,6 +134,7 @@ public final class VideoDecoder implements AutoCloseable {
         avcodec.avcodec_flush_buffers(codec);
         flushing = false;
         errorsAtEnd = 0;
+        latest = Long.MIN_VALUE;
         return found;
     }
 
