@@ -4,7 +4,6 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
-import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -22,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.DataFormatException;
-import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 import javax.imageio.ImageIO;
 import javax.imageio.stream.MemoryCacheImageInputStream;
@@ -79,7 +77,7 @@ public final class PalettePng {
         return encode(map, new byte[0]);
     }
 
-    /** The same, with the compressed rows of an earlier file where they are these. To see that takes a tenth of the time of compressing them. */
+    /** The same, with the compressed rows of an earlier file where they are these. So a correction rewrites only the files that it changes. */
     public static byte[] encode(LabelMap map, byte[] earlier) {
         int width = map.width();
         byte[] high = map.high();
@@ -101,8 +99,7 @@ public final class PalettePng {
         if (high == null) {
             write(png, PLTE, palette());
         }
-        byte[] packed = reused(earlier, png.size(), rows)
-                .orElseGet(() -> Deflated.encode(Deflater.DEFAULT_COMPRESSION, zip -> zip.write(rows)));
+        byte[] packed = reused(earlier, png.size(), rows).orElseGet(() -> SparseDeflater.deflate(rows));
         write(png, IDAT, packed);
         write(png, IEND, new byte[0]);
         return png.toByteArray();
