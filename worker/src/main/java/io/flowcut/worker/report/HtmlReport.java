@@ -13,21 +13,15 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.Corrections;
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.MaskSpill;
-import io.flowcut.activities.objects.MasksByFrame;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
-import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
-import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
@@ -37,9 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -129,12 +121,12 @@ public record HtmlReport(
                     unlisted |= listed.size() < tracks.tracks().size();
                     Overview overview =
                             Overview.of(tracks.tracks(), listed, info.labelled(), FrameClock.of(info, store), shown);
-                    try (FrameSource frames = opener.apply(info)) {
+                    try (FrameSource opened = opener.apply(info)) {
+                        int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
+                        SheetFrames frames = new SheetFrames(opened, sheet, tracks, info.labelled(), onSheet);
                         new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
                                 .write(out, frames, images, earlier.of(tracks.videoId()), overview);
-                        if (number % ((shown + SHEET - 1) / SHEET) == 0) {
-                            addTo(sheet, tracks, info.labelled(), frames, Math.max(1, SHEET / shown));
-                        }
+                        frames.finish();
                     }
                 }
             }
@@ -145,28 +137,6 @@ public record HtmlReport(
         out.writeObjectField("notes", notes(summary.counts().videos(), shown, unlisted));
         out.writeEndObject();
         return sheet;
-    }
-
-    /** Adds frames of a video, spread evenly over it. */
-    private static void addTo(
-            ContactSheet sheet, VideoTracks tracks, LabelledFrames labelled, FrameSource frames, int most) {
-        int count = Math.min(labelled.count(), most);
-        MasksByFrame<Track> masks = new MasksByFrame<>(tracks.tracks(), Track::masks);
-        for (int i = 0; i < count; i++) {
-            int frame = labelled.frame((int) ((2L * i + 1) * labelled.count() / (2 * count)));
-            RgbImage image = frames.read(frame);
-            MaskOverlay labels = new MaskOverlay(image.buffered());
-            Map<Box, String> names = new LinkedHashMap<>();
-            for (MasksByFrame.Seen<Track> seen : masks.at(frame)) {
-                Track track = seen.track();
-                Rle mask = seen.pixels().resized(image.width(), image.height());
-                labels.add(track.id(), mask);
-                if (mask.area() > 0) {
-                    names.put(mask.box(), track.named() == null ? "" : track.className());
-                }
-            }
-            sheet.add(labels.paint(), tracks.videoId() + ", frame " + (frame + 1), names);
-        }
     }
 
     private static List<String> notes(int videos, int shown, boolean unlisted) {
