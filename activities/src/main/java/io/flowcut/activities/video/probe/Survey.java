@@ -1,5 +1,6 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.View;
@@ -16,7 +17,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinTask;
 import java.util.stream.IntStream;
+import org.bytedeco.opencv.global.opencv_core;
 import org.jspecify.annotations.Nullable;
 
 /** One look at the chosen frames of a video, in order: it finds repeats, idle frames, bars, overlays and slow motion. */
@@ -28,6 +31,15 @@ final class Survey {
     private @Nullable Bars bars;
     private int frames;
 
+    /** Gives the last frame to {@link #pace} and {@link #overlays}. That is half of the work, so it runs on another core where one is free. */
+    private @Nullable ForkJoinTask<?> motion;
+
+    Survey() {
+        NativeLibraries.load();
+        // The images are small: OpenCV's threads would spend more time waiting for each other than they save.
+        opencv_core.setNumThreads(1);
+    }
+
     /** Takes the next frame, which is stored in this orientation. */
     void add(SmallImage image, Orientation orientation) {
         repeats.add(image);
@@ -37,10 +49,21 @@ final class Survey {
             bars = new Bars(grey.width(), grey.height());
         }
         bars.add(grey);
-        if (pace.add(grey)) {
-            overlays.add(frames, grey);
+        int number = frames++;
+        awaitMotion();
+        motion = ForkJoinTask.adapt(() -> addMotion(number, grey)).fork();
+    }
+
+    private void addMotion(int number, Grey frame) {
+        if (pace.add(frame)) {
+            overlays.add(number, frame);
         }
-        frames++;
+    }
+
+    private void awaitMotion() {
+        if (motion != null) {
+            motion.join();
+        }
     }
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */
@@ -65,6 +88,7 @@ final class Survey {
      * @param rate of these, a second
      */
     Found finish(View.Layout seen, double rate, FootageConfig settings) {
+        awaitMotion();
         LabelledFrames labelled = seen.labelled();
         int[] distinct = repeats.finish();
         int[] spans = settings.autoStride()

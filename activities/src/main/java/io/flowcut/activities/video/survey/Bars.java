@@ -79,10 +79,9 @@ public final class Bars {
             opencv_imgproc.threshold(levels, beyond, bar - NOISE - 1, 1, opencv_imgproc.THRESH_BINARY_INV);
             opencv_core.add(counts, beyond, counts);
             counts.data().get(recent);
-        }
-        if (frames++ % DETAIL_EVERY == 0) {
-            for (int y = 0; y < height; y++) {
-                addDetail(frame.levels(), y);
+            if (frames++ % DETAIL_EVERY == 0) {
+                addDetail(levels, /* rows= */ true, rowDetail);
+                addDetail(levels, /* rows= */ false, columnDetail);
             }
         }
         if (frames % MOST_RECENT == 0) {
@@ -90,21 +89,30 @@ public final class Bars {
         }
     }
 
-    private void addDetail(byte[] levels, int y) {
-        int row = y * width;
-        int above = Math.max(0, y - 1) * width;
-        int below = Math.min(height - 1, y + 1) * width;
-        int left = levels[row] & 0xff;
-        int here = left;
-        int detail = 0;
-        for (int x = 0; x < width; x++) {
-            int right = x + 1 < width ? levels[row + x + 1] & 0xff : here;
-            detail += Math.abs(left + right - 2 * here);
-            columnDetail[x] += Math.abs((levels[above + x] & 0xff) + (levels[below + x] & 0xff) - 2 * here);
-            left = here;
-            here = right;
+    private static void addDetail(Mat levels, boolean rows, double[] detail) {
+        try (Mat derivative = new Mat();
+                Mat zero = new Mat(new double[] {0});
+                Mat sums = new Mat()) {
+            int across = rows ? 2 : 0;
+            int down = rows ? 0 : 2;
+            opencv_imgproc.Sobel(
+                    levels,
+                    derivative,
+                    opencv_core.CV_16S,
+                    across,
+                    down,
+                    /* ksize= */ 1,
+                    /* scale= */ 1,
+                    /* delta= */ 0,
+                    opencv_core.BORDER_REPLICATE);
+            opencv_core.absdiff(derivative, zero, derivative);
+            // The sum of a line is small enough for a float to hold it exactly.
+            opencv_core.reduce(derivative, sums, rows ? 1 : 0, opencv_core.REDUCE_SUM, opencv_core.CV_32F);
+            float[] lines = PlaneFilter.floats(sums);
+            for (int line = 0; line < lines.length; line++) {
+                detail[line] += lines[line];
+            }
         }
-        rowDetail[y] += detail;
     }
 
     private void countRecent() {
