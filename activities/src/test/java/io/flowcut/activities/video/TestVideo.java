@@ -65,7 +65,7 @@ public final class TestVideo {
     }
 
     /** FFV1: keeps every pixel. */
-    static TestVideo lossless(String format, int pixelFormat, int width, int height) {
+    public static TestVideo lossless(String format, int pixelFormat, int width, int height) {
         return new TestVideo(format, avcodec.AV_CODEC_ID_FFV1, pixelFormat, width, height);
     }
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.bytedeco.ffmpeg.global.avutil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,20 @@ class FootageTest {
         assertThat(TestVideo.difference(frame(info.view(), 3), scene(width, height, 12)))
                 .isLessThan(4);
         assertThat(probe(video, "'cropBars': false").footage().region()).isEqualTo(new Box(0, 0, WIDTH, HEIGHT));
+    }
+
+    @Test
+    void stepsSeeExactlyThePixelsOfTheVideoWithoutItsBars() throws Exception {
+        Box image = new Box(110, 0, 100, HEIGHT);
+        Path video = TestVideo.lossless("matroska", avutil.AV_PIX_FMT_BGR0, WIDTH, HEIGHT)
+                .showing(frame -> framed(frame, image, 0))
+                .write(folder.resolve("clip.mkv"), 4);
+
+        VideoInfo view = probe(video, "").view();
+
+        assertThat(view.frames()).isEqualTo(4);
+        assertThat(frame(view, 3).pixels())
+                .isEqualTo(scene(image.width(), HEIGHT, 12).pixels());
     }
 
     @Test
