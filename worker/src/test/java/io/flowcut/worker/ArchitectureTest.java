@@ -239,7 +239,7 @@ class ArchitectureTest {
         // Raise this for any other change, and by the version of a step that is removed: the sum must never fall.
         int sum = 0;
         String steps =
-                "io.flowcut.activities.[video|flow|shots|track|segment|classes|propose|label|models.flownet|models.tokens]..";
+                "io.flowcut.activities.[video|flow|shots|track|doubts|segment|classes|propose|label|models.flownet|models.tokens]..";
         for (JavaClass type : classes.that(resideInAPackage(steps))) {
             for (JavaField field : type.getFields()) {
                 if (field.getName().endsWith("VERSION")) {
@@ -266,6 +266,7 @@ class ArchitectureTest {
                 "models",
                 "shots",
                 "track",
+                "doubts",
                 "output",
                 "segment",
                 "classes",

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.Lineage;
@@ -144,8 +145,15 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
         ArtifactRef kept = StoredJson.write(
                 store, Stream.concat(sources.stream(), Stream.of(stored)).toList());
         Optional<Naming> naming = Optional.of(new Naming(model, classes, named.embeddings(), kept, named.leftOut()));
-        return video.with(
+        VideoResult result = video.with(
                 named.tracks(), named.segments(), named.masks(), named.trackCount(), named.segmentCount(), naming);
+        if (named.leftOut() == 0 || video.info().doubts().isEmpty()) {
+            return result;
+        }
+        // The doubtful tracks may be those that are none of the classes.
+        List<Track> found = VideoTracks.read(store, video).tracks();
+        return result.withDoubts(Doubts.afterChange(
+                video.info(), found, VideoTracks.read(store, result).tracks(), store));
     }
 
     private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, SharedTime.Share time) {

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelRun;
@@ -349,7 +350,9 @@ public final class CheckedTracks {
         if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
             List<Track> tracks = VideoTracks.read(store, video).tracks();
             Corrections corrections = fitting(of(video.info()), video).on(tracks);
-            VideoResult result = VideoTracks.replace(store, video, corrections.apply(tracks), matching, video.naming());
+            List<Track> corrected = corrections.apply(tracks);
+            VideoResult result = VideoTracks.replace(store, video, corrected, matching, video.naming())
+                    .withDoubts(Doubts.afterChange(video.info(), tracks, corrected, store));
             Map<Integer, String> names = new HashMap<>();
             corrections.tracks().forEach(one -> names.put(one.id(), one.category()));
             known = new Applied(video, matching, result, names);

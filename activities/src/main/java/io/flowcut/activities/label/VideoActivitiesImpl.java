@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.doubts.DoubtFinder;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -159,6 +160,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
         for (Proposer proposer : work.proposers()) {
             described = proposer.describe(described, matched.tracks(), work.keys(), host, progress);
         }
+        described =
+                described.withDoubts(new DoubtFinder(host, described, video.config(), progress).find(matched.tracks()));
         return described.equals(video.video()) ? matched : matched.with(described);
     }
 }

@@ -35,6 +35,11 @@ public final class FrameRanges {
         BitSet frames = new BitSet();
         ranges.forEach(range -> frames.set(range.first(), range.end()));
         others.forEach(range -> frames.set(range.first(), range.end(), included));
+        return of(frames);
+    }
+
+    /** The runs of frames in a set, ascending. */
+    public static List<FrameRange> of(BitSet frames) {
         List<FrameRange> runs = new ArrayList<>();
         for (int first = frames.nextSetBit(0); first >= 0; first = frames.nextSetBit(frames.nextClearBit(first))) {
             runs.add(new FrameRange(first, frames.nextClearBit(first)));

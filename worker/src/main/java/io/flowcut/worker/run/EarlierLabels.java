@@ -88,7 +88,13 @@ final class EarlierLabels {
 
     private static VideoResult with(VideoResult video, VideoResult counts, ArtifactRef tracks, ArtifactRef segments) {
         return video.with(
-                tracks, segments, counts.maskCount(), counts.trackCount(), counts.segmentCount(), video.naming());
+                        tracks,
+                        segments,
+                        counts.maskCount(),
+                        counts.trackCount(),
+                        counts.segmentCount(),
+                        video.naming())
+                .withDoubts(counts.info().doubts());
     }
 
     /** Stages the label files. A kept video is assembled with its counts alone, and is not opened. */

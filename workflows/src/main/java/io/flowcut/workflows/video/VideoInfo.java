@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param detected what is labelled of it, and what was detected; empty where earlier releases found plain footage
  * @param probeSeconds the time of the probe, in its answer to the workflow; 0 everywhere else
  * @param fixedCamera the shots whose objects background subtraction has found, once the video is labelled
+ * @param doubts why its labels may be wrong, the most severe first
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoInfo(
@@ -31,13 +32,43 @@ public record VideoInfo(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> distinct,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Footage> detected,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds,
-        @Added List<FrameRange> fixedCamera) {
+        @Added List<FrameRange> fixedCamera,
+        @Added List<Doubt> doubts) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
         fixedCamera = fixedCamera == null ? List.of() : List.copyOf(fixedCamera);
+        doubts = doubts == null ? List.of() : List.copyOf(doubts);
         // JSON from before repeats were looked for has none.
         distinct = distinct == null ? Optional.empty() : distinct;
         detected = detected == null ? Optional.empty() : detected;
+    }
+
+    /** A video without doubts. */
+    public VideoInfo(
+            VideoSource source,
+            String digest,
+            int frames,
+            int width,
+            int height,
+            ArtifactRef index,
+            List<String> warnings,
+            Optional<Distinct> distinct,
+            Optional<Footage> detected,
+            double probeSeconds,
+            List<FrameRange> fixedCamera) {
+        this(
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                distinct,
+                detected,
+                probeSeconds,
+                fixedCamera,
+                List.of());
     }
 
     /** A video that is worked on as it is. */
@@ -68,23 +99,73 @@ public record VideoInfo(
     }
 
     VideoInfo from(VideoSource other) {
-        return new VideoInfo(other, digest, frames, width, height, index, warnings, distinct, detected, 0, fixedCamera);
+        return new VideoInfo(
+                other, digest, frames, width, height, index, warnings, distinct, detected, 0, fixedCamera, doubts);
     }
 
     public VideoInfo probedIn(double seconds) {
         return new VideoInfo(
-                source, digest, frames, width, height, index, warnings, distinct, detected, seconds, fixedCamera);
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                distinct,
+                detected,
+                seconds,
+                fixedCamera,
+                doubts);
     }
 
     public VideoInfo withWarning(String warning) {
         List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
         return new VideoInfo(
-                source, digest, frames, width, height, index, all, distinct, detected, probeSeconds, fixedCamera);
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                all,
+                distinct,
+                detected,
+                probeSeconds,
+                fixedCamera,
+                doubts);
     }
 
     public VideoInfo withFixedCamera(List<FrameRange> shots) {
         return new VideoInfo(
-                source, digest, frames, width, height, index, warnings, distinct, detected, probeSeconds, shots);
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                distinct,
+                detected,
+                probeSeconds,
+                shots,
+                doubts);
+    }
+
+    public VideoInfo withDoubts(List<Doubt> others) {
+        return new VideoInfo(
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                distinct,
+                detected,
+                probeSeconds,
+                fixedCamera,
+                others);
     }
 
     public Footage footage() {

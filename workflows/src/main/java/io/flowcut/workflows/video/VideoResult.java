@@ -87,6 +87,21 @@ public record VideoResult(
         return new VideoResult(info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named, plan);
     }
 
+    public VideoResult withDoubts(List<Doubt> doubts) {
+        return new VideoResult(
+                info.withDoubts(doubts),
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                stats,
+                shots,
+                naming,
+                plan);
+    }
+
     /** The same after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();

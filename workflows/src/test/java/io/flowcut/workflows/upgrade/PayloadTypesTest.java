@@ -66,6 +66,7 @@ public class PayloadTypesTest {
             "VideoResult.plan",
             "VideoActivities$MatchingResult.described",
             "VideoInfo.fixedCamera",
+            "VideoInfo.doubts",
             "Footage.frameInterval",
             "Footage.pixelSize",
             "Footage.timeSource",

@@ -6,7 +6,6 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
-import io.flowcut.activities.propose.api.UnexplainedChange;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
@@ -90,8 +89,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
 
     @Override
     public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
-        VideoInfo withShots = withShots(video, new FixedCamera(keys, host, progress), host);
-        return new UnexplainedChange(host, withShots, progress).describe(tracks);
+        return withShots(video, new FixedCamera(keys, host, progress), host);
     }
 
     private static VideoInfo withShots(VideoInfo video, FixedCamera camera, Host host) {

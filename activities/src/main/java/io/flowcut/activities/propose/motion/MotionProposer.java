@@ -7,20 +7,17 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
-import io.flowcut.activities.propose.api.UnexplainedChange;
 import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
-import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
 import java.util.Optional;
@@ -69,11 +66,6 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     @Override
     public TrackingRules tracking() {
         return TRACKING;
-    }
-
-    @Override
-    public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
-        return new UnexplainedChange(host, video, progress).describe(tracks);
     }
 
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {

@@ -1,0 +1,92 @@
+package io.flowcut.activities.doubts;
+
+import io.flowcut.activities.video.View;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Counts the tracks that have some flaw. Good labels have a few of them too, so only a large share is a finding. */
+final class FlawedTracks {
+    /** A short track has fewer frames than this, and fewer than half of those of the video. */
+    private static final int SHORT = 30;
+
+    private static final int FEWEST_SHORT = 5;
+
+    /** Frames that a track must have before its rest or its unsteadiness means anything. */
+    private static final int LASTING = 20;
+
+    /** The score of a track by motion is close to its IoU. Background subtraction gives less to a right track that hardly travels. */
+    private static final double LOW_SCORE = 0.7;
+
+    private static final double LOW_SCORE_OF_FIXED_CAMERA = 0.5;
+
+    /** Share of the masks of a motionless track that lie in one place. Passing objects disturb the others. */
+    private static final double UNMOVED = 0.9;
+
+    /** Share of the masks of an unsteady track whose area jumps. */
+    private static final double JUMPING = 0.15;
+
+    private static final double MANY = 1.0 / 3;
+
+    private final Cause cause;
+    private final String flaw;
+    private final Predicate<TrackSummary> hasFlaw;
+    private final BitSet frames = new BitSet();
+    private int tracks;
+    private int flawedTracks;
+    private long masks;
+    private long flawedMasks;
+
+    private FlawedTracks(Cause cause, String flaw, Predicate<TrackSummary> hasFlaw) {
+        this.cause = cause;
+        this.flaw = flaw;
+        this.hasFlaw = hasFlaw;
+    }
+
+    /** A counter for each flaw. */
+    static List<FlawedTracks> ofEachFlaw(VideoInfo video, View view) {
+        double lowScore = video.fixedCamera().isEmpty() ? LOW_SCORE : LOW_SCORE_OF_FIXED_CAMERA;
+        int shortest = Math.min(SHORT, view.frames() / 2);
+        return List.of(
+                new FlawedTracks(
+                        Cause.SHORT_TRACKS,
+                        "the object is seen in fewer than " + shortest + " frames",
+                        track -> track.length() < shortest && !track.endsExplained()),
+                new FlawedTracks(
+                        Cause.MOTIONLESS_TRACKS,
+                        "the mask never moves",
+                        track -> track.length() >= LASTING && track.unmoved() >= UNMOVED * track.length()),
+                new FlawedTracks(Cause.LOW_SCORES, "the score is below " + lowScore, track -> track.score() < lowScore),
+                new FlawedTracks(
+                        Cause.UNSTEADY_MASKS,
+                        "the size of the mask often jumps",
+                        track -> track.length() >= LASTING && track.jumps() >= JUMPING * track.length()));
+    }
+
+    Cause cause() {
+        return cause;
+    }
+
+    void add(TrackSummary track) {
+        tracks++;
+        masks += track.length();
+        if (track.length() > 0 && !track.isChecked() && hasFlaw.test(track)) {
+            flawedTracks++;
+            flawedMasks += track.length();
+            IntStream.of(track.frames()).forEach(frames::set);
+        }
+    }
+
+    Optional<Finding> finding() {
+        if (flawedTracks < (cause == Cause.SHORT_TRACKS ? FEWEST_SHORT : 1)) {
+            return Optional.empty();
+        }
+        // By tracks, a few specks would outweigh the objects. By masks, even many fragments would hardly count.
+        double share = cause == Cause.SHORT_TRACKS ? (double) flawedTracks / tracks : (double) flawedMasks / masks;
+        String where = tracks == 1 ? "in the only track" : "in " + flawedTracks + " of " + tracks + " tracks";
+        return share <= MANY ? Optional.empty() : Optional.of(new Finding(cause, frames, share, where + ", " + flaw));
+    }
+}
