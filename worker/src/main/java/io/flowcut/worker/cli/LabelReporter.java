@@ -50,7 +50,7 @@ record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions outp
             terminal.printf(
                     "learned from %s in %s: %s%n", count(given.masks(), "mask"), count(given.videos(), "video"), model);
             terminal.warn(result.warnings().stream()
-                    .filter(not(summary.warnings()::contains))
+                    .filter(not(summary.briefWarnings()::contains))
                     .toList());
             terminal.failures(
                     "not learned from", result.labels().failures().stream().filter(not(summary.failures()::contains)));
@@ -99,6 +99,7 @@ record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions outp
         result.put("reused", summary.reused());
         result.put("digest", summary.digests().dataset());
         result.put("warnings", summary.warnings());
+        result.put("doubts", summary.doubts());
         result.put("failures", summary.failures());
         result.put("report", report);
         return result;
@@ -120,7 +121,7 @@ record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions outp
         if (summary.classes() != null) {
             terminal.out().println(describe(summary.classes()));
         }
-        terminal.warn(summary.warnings());
+        terminal.warn(summary.briefWarnings());
         terminal.failures("skipped", summary.failures().stream());
         terminal.out().println("report: " + report);
     }

@@ -313,6 +313,10 @@ public final class RunTracking {
         if (summary.classes() != null) {
             tags.put("flowcut.namedBy", summary.classes().namedBy());
         }
+        List<String> doubts = summary.doubts().briefWarnings();
+        if (!doubts.isEmpty()) {
+            tags.put("flowcut.doubts", String.join("\n", doubts));
+        }
         tags.put("flowcut.state", summary.state());
         tags.put("flowcut.version", summary.versions().flowcut());
         tags.put("mlflow.source.git.commit", summary.versions().git());
@@ -344,6 +348,8 @@ public final class RunTracking {
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());
         putGpu(metrics, summary.gpu(), 1);
+        metrics.put("doubtfulVideos", summary.doubts().videos());
+        summary.doubts().causes().forEach((cause, videos) -> metrics.put("doubts/" + cause, videos));
         if (summary.estimate() != null) {
             summary.estimate().metrics().forEach((key, value) -> metrics.put(ESTIMATE + "/" + key, value));
         }

@@ -85,7 +85,7 @@ public record HtmlReport(
         DiskFiles.FAST.write(Location.of(page), file -> {
             String[] around = resource("report.html")
                     .replace("@@CSS@@", resource("player.css") + resource("report.css"))
-                    .replace("@@SCRIPT@@", script("dom masks names zoom timeline player overview report"))
+                    .replace("@@SCRIPT@@", script("dom masks names zoom timeline player overview doubts report"))
                     .split("@@DATA@@", 2);
             Writer writer = new OutputStreamWriter(file, StandardCharsets.UTF_8);
             try (JsonGenerator json = JSON.createGenerator(writer.append(around[0]))) {
@@ -142,6 +142,7 @@ public record HtmlReport(
         }
         out.writeEndArray();
         out.writeObjectField("histogram", histogram);
+        out.writeObjectField("warnings", summary.otherWarnings());
         out.writeObjectField("notes", notes(summary.counts().videos(), shown, unlisted));
         out.writeEndObject();
         return sheet;

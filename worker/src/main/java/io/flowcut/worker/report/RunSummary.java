@@ -11,6 +11,7 @@ import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoPlan;
@@ -18,6 +19,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param config section, then key, then effective value
  * @param videos the labelled videos, in the order of the manifest; iterating may read them from the store
  * @param failures the skipped videos (the first 100)
+ * @param doubts the videos whose labels may be wrong; {@code warnings} ends with the same in words
  */
 @JsonInclude(Include.NON_NULL)
 public record RunSummary(
@@ -65,6 +69,7 @@ public record RunSummary(
         List<Step> steps,
         GpuUse gpu,
         List<String> warnings,
+        DoubtRanking doubts,
         List<FailedVideo> failures,
         Iterable<Video> videos,
         Map<String, Map<String, Object>> config) {
@@ -78,6 +83,8 @@ public record RunSummary(
         models = List.copyOf(models);
         steps = List.copyOf(steps);
         warnings = List.copyOf(warnings);
+        // The run.json of an older worker has none.
+        doubts = doubts == null ? DoubtRanking.NONE : doubts;
         failures = List.copyOf(failures);
         config = Collections.unmodifiableMap(new LinkedHashMap<>(config));
     }
@@ -90,6 +97,18 @@ public record RunSummary(
     /** Frames that all steps together took from the artifact store. */
     public long reused() {
         return steps.stream().mapToLong(Step::reused).sum();
+    }
+
+    /** The warnings that are no doubts. */
+    public List<String> otherWarnings() {
+        Set<String> ofDoubts = Set.copyOf(doubts.warnings());
+        return warnings.stream().filter(warning -> !ofDoubts.contains(warning)).toList();
+    }
+
+    /** The warnings with only the most severe doubts, for the end of a command or a workflow. */
+    public List<String> briefWarnings() {
+        return Stream.concat(otherWarnings().stream(), doubts.briefWarnings().stream())
+                .toList();
     }
 
     /** The same with only the first videos. */
@@ -143,6 +162,7 @@ public record RunSummary(
      * @param footage what is labelled of it, and what was detected
      * @param ignored the pixels that the user left out by a region or by areas to ignore; null where there are none
      * @param complete the frames in which a person says that no object is missing
+     * @param doubts why its labels may be wrong, the most severe first; {@code warnings} ends with the same in words
      */
     @JsonInclude(Include.NON_NULL)
     public record Video(
@@ -165,8 +185,10 @@ public record RunSummary(
 
             @JsonInclude(Include.NON_EMPTY) List<FrameRange> complete,
 
-            List<String> warnings) {
+            List<String> warnings,
+            List<Doubt> doubts) {
         public Video {
+            doubts = doubts == null ? List.of() : List.copyOf(doubts);
             shots = List.copyOf(shots);
             fixedCamera = fixedCamera == null ? List.of() : fixedCamera;
             steps = List.copyOf(steps);

@@ -134,7 +134,7 @@ final class RequestActivitiesImpl implements RequestActivities {
             progress.ignoreCancellation();
             LabelJob.Labelled published = RequestedLabels.publish(staged, storage, worker, progress);
             RunSummary summary = published.summary();
-            List<String> warnings = new ArrayList<>(summary.warnings());
+            List<String> warnings = new ArrayList<>(summary.briefWarnings());
             RunTracking tracking = new RunTracking(environment);
             tracking.record(published.folder(), worker.storage(), summary).ifPresent(warnings::add);
             String annotations =

@@ -14,6 +14,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CompleteFrames;
 import io.flowcut.activities.corrections.Sample;
+import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameRanges;
@@ -28,6 +29,7 @@ import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.BuildInfo;
+import io.flowcut.worker.report.DoubtRanking;
 import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.report.RunSummary.Digests;
@@ -41,6 +43,7 @@ import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -148,11 +151,11 @@ final class SummaryWriter {
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
         boolean prompted = Streams.stream(labelled)
                 .anyMatch(video -> video.info().source().prompts().isPresent());
-        Function<VideoResult, Video> described = video -> {
-            VideoInfo info = video.info();
-            List<FrameRange> marked = FrameRanges.with(complete.of(info), givenCompletely(info));
-            return video(video, Coverage.of(info, store).ignored(), waiting.complete(info.digest(), marked));
-        };
+        Function<VideoInfo, List<FrameRange>> completeFrames =
+                info -> waiting.complete(info.digest(), FrameRanges.with(complete.of(info), givenCompletely(info)));
+        Function<VideoResult, Video> described =
+                video -> video(video, Coverage.of(video.info(), store).ignored(), completeFrames.apply(video.info()));
+        DoubtRanking doubts = rank(labelled, completeFrames);
         int failed = result.failedVideos();
         Counts counts = new Counts(
                 result.videos() - failed, failed, result.frames(), result.masks(), result.tracks(), result.segments());
@@ -174,10 +177,23 @@ final class SummaryWriter {
                 models(result.stats()),
                 withRest(steps(result.stats()), seconds),
                 GpuUse.of(result.stats(), config.pipeline()),
-                warnings(result, labelled),
+                warnings(result, labelled, doubts),
+                doubts,
                 result.failures(),
                 () -> Streams.stream(labelled).map(described).iterator(),
                 ConfigSchema.sections(ConfigSchema.keys(config)));
+    }
+
+    private static DoubtRanking rank(
+            Iterable<VideoResult> labelled, Function<VideoInfo, List<FrameRange>> completeFrames) {
+        DoubtRanking ranking = DoubtRanking.NONE;
+        for (VideoResult video : labelled) {
+            VideoInfo info = video.info();
+            if (!info.doubts().isEmpty()) {
+                ranking = ranking.with(video.videoId(), Doubts.outside(info, completeFrames.apply(info)));
+            }
+        }
+        return ranking;
     }
 
     private List<FrameRange> givenCompletely(VideoInfo video) {
@@ -207,8 +223,8 @@ final class SummaryWriter {
                 .flatMap(Sample::estimate);
     }
 
-    /** Those of the videos, and last whether the run found next to nothing. */
-    private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled) {
+    /** Those of the videos, whether the run found next to nothing, and last the doubts. */
+    private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled, DoubtRanking doubts) {
         List<String> warnings = new ArrayList<>(result.warnings());
         // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
         if (!config.pipeline().plan().labelsGivenFramesAlone() && 2 * result.masks() < result.frames()) {
@@ -220,6 +236,7 @@ final class SummaryWriter {
                 warnings.add("most frames have no mask (" + counts + "); " + likelyCause(result));
             }
         }
+        warnings.addAll(doubts.warnings());
         return warnings;
     }
 
@@ -243,6 +260,7 @@ final class SummaryWriter {
 
     static Video video(VideoResult result, @Nullable Rle ignored, List<FrameRange> complete) {
         VideoInfo info = result.info();
+        List<Doubt> doubts = Doubts.outside(info, complete);
         return new Video(
                 info.source().videoId(),
                 info.source().uri(),
@@ -260,7 +278,9 @@ final class SummaryWriter {
                 info.footage(),
                 ignored,
                 complete,
-                info.warnings());
+                Stream.concat(info.warnings().stream(), doubts.stream().map(Doubt::warning))
+                        .toList(),
+                doubts);
     }
 
     private static List<Model> models(List<StepStats> stats) {

@@ -1,8 +1,10 @@
 // The report: what a run was, and its videos in the player.
 import { element, find } from "./dom.js";
+import { showDoubts } from "./doubts.js";
 import { showOverview } from "./overview.js";
 import { Player } from "./player.js";
 
+/** @import { DoubtRanking, Jump } from "./doubts.js" */
 /** @import { ReportedVideo } from "./overview.js" */
 /**
  * @typedef {object} Run run.json
@@ -14,7 +16,7 @@ import { Player } from "./player.js";
  * @property {number} framesPerSecond
  * @property {Record<string, number>} counts
  * @property {{namedBy: string, leftOut: number, tracks: Record<string, number>}} [classes]
- * @property {string[]} warnings
+ * @property {DoubtRanking} doubts
  * @property {{videoId: string, errorType: string, message: string}[]} failures
  * @property {{step: string, computed: number, reused: number, seconds: number}[]} steps
  * @property {Record<string, string | number>[]} videos
@@ -23,7 +25,7 @@ import { Player } from "./player.js";
  * @property {Record<string, string>} digests
  */
 
-/** @type {{summary: Run, folder?: string, estimate?: string, videos: ReportedVideo[], histogram: number[], notes: string[]}} */
+/** @type {{summary: Run, folder?: string, estimate?: string, videos: ReportedVideo[], histogram: number[], warnings: string[], notes: string[]}} */
 const data = JSON.parse(find("#data").textContent ?? "");
 const run = data.summary;
 
@@ -72,7 +74,7 @@ function showClasses() {
 
 function showNotes() {
   const skipped = run.failures.map((f) => `skipped ${f.videoId} (${f.errorType}): ${f.message}`);
-  const notes = [...run.warnings, ...skipped, ...data.notes];
+  const notes = [...data.warnings, ...skipped, ...data.notes];
   if (!notes.length) return;
   const list = element("ul");
   list.append(...notes.map((note) => element("li", note)));
@@ -163,6 +165,17 @@ function showVideos() {
     event.preventDefault();
   });
   show(0);
+
+  /** @type {Map<string, Jump>} */
+  const jumps = new Map();
+  for (const [index, video] of data.videos.entries()) {
+    jumps.set(video.id, (frame) => {
+      show(index);
+      player.goTo(frame);
+      find("#viewer").scrollIntoView();
+    });
+  }
+  showDoubts(run.doubts, jumps);
 }
 
 showCounts();

@@ -16,9 +16,13 @@ import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.report.DoubtRanking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.video.Doubt;
+import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +50,7 @@ class RunTrackingTest {
             List.of(new RunSummary.Step("flow", 40, 0, 3.5)),
             new GpuUse(3.5, 40, 8),
             List.of(),
+            DoubtRanking.NONE,
             List.of(),
             List.of(),
             Map.of("ncut", Map.of("tau", 0.2)));
@@ -75,6 +80,21 @@ class RunTrackingTest {
                 .containsEntry("flowcut.models.flow", "raft-large PyTorch fp32 " + DIGEST);
         assertThat(((MetricsLogged) events.get(2).event()).points())
                 .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 13));
+    }
+
+    @Test
+    void doubtsAreCountedByCauseAndTheWorstAreNamedInATag() {
+        Doubt doubt = new Doubt("noTracks", List.of(new FrameRange(0, 40)), 1, "no object was found", "Try this");
+        RunSummary doubted = Settings.with(SUMMARY, Map.of("doubts", DoubtRanking.NONE.with("walk", List.of(doubt))));
+        new RunTracking(Map.of()).record(Location.of(out), StorageConfig.DEFAULT, doubted);
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
+        List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
+        assertThat(((RunStarted) events.get(0).event()).tags())
+                .containsEntry("flowcut.doubts", "walk: no object was found. Try this. Frames: 0-39");
+        assertThat(((MetricsLogged) events.get(2).event()).points())
+                .filteredOn(point -> point.value() == 1)
+                .extracting(MetricPoint::key)
+                .contains("doubtfulVideos", "doubts/noTracks");
     }
 
     @Test

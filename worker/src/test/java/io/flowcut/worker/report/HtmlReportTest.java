@@ -128,6 +128,7 @@ class HtmlReportTest {
                         v.info().footage(),
                         null,
                         List.of(),
+                        List.of(),
                         List.of()))
                 .toList();
         String digest = "0".repeat(64);
@@ -150,6 +151,7 @@ class HtmlReportTest {
                 List.of(new RunSummary.Step("flow", 40, 0, 3.5), new RunSummary.Step("crf", 30, 10, 7.5)),
                 GpuUse.NONE,
                 List.of("one oddity"),
+                DoubtRanking.NONE,
                 List.of(new FailedVideo("bad", "BadInput", "bad.mp4: has no frames")),
                 lines,
                 Map.of("ncut", Map.of("tau", 0.2)));

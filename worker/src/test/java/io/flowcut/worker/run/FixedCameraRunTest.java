@@ -148,6 +148,11 @@ class FixedCameraRunTest {
         assertThat(label(FRAMES, FixedCameraRunTest::still, "--set", "matching.minTrackScore=1")
                         .out())
                 .contains("the masks cover only 0% of what changes in the image. If objects are missing, try --region");
+        assertThat(run().at("/videos/0/doubts").findValuesAsText("cause"))
+                .containsExactly("noTracks", "unexplainedChange");
+        assertThat(run().at("/doubts/mostDoubtful/0/doubts")).isEqualTo(run().at("/videos/0/doubts"));
+        assertThat(run().at("/videos/0/warnings").toString()).contains("the masks cover only 0%");
+        assertThat(run().get("warnings").toString()).contains("clip: the masks cover only 0%");
     }
 
     @Test
