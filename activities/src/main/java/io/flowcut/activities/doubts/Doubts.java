@@ -94,8 +94,8 @@ public final class Doubts {
             List<FrameRange> frames, View view, ObjectsPerFrame before, ObjectsPerFrame after) {
         long added = IntStream.range(0, view.frames())
                 .filter(frame -> FrameRanges.contain(frames, view.place(frame)))
-                .mapToLong(frame -> Math.max(0, after.at(frame) - before.at(frame)))
+                .mapToLong(frame -> Math.max(0, after.masksAt(frame) - before.masksAt(frame)))
                 .sum();
-        return (double) added / Math.max(after.total(), view.frames());
+        return (double) added / Math.max(after.total(), view.labelled().count());
     }
 }

@@ -16,9 +16,14 @@ final class ObjectsPerFrame {
     /** Share of the frames that may lack objects. */
     private static final double TOLERATED = 0.2;
 
+    /** The same where the user has said how many there are. */
+    private static final double TOLERATED_WITH_COUNT = 0.1;
+
+    private final View view;
     private final int[] objects;
 
     ObjectsPerFrame(View view) {
+        this.view = view;
         objects = new int[view.frames()];
     }
 
@@ -28,12 +33,13 @@ final class ObjectsPerFrame {
         }
     }
 
-    int at(int frame) {
-        return objects[frame];
+    /** The masks of all frames that a frame of the view stands for. */
+    long masksAt(int frame) {
+        return objects[frame] * span(frame);
     }
 
     long total() {
-        return IntStream.of(objects).asLongStream().sum();
+        return IntStream.range(0, objects.length).mapToLong(this::masksAt).sum();
     }
 
     /** @param mayBeEmpty frames in which it is no surprise that there is no object, as long as the video has any */
@@ -47,7 +53,8 @@ final class ObjectsPerFrame {
                 empty.clear(range.first(), range.end());
             }
         }
-        if (share(empty) <= TOLERATED) {
+        // Idle frames are expected to be empty, so they count once here.
+        if (empty.cardinality() <= TOLERATED * objects.length) {
             return Optional.empty();
         }
         return Optional.of(new Finding(Cause.NO_TRACKS, empty, share(empty), inWords(empty) + " have no object"));
@@ -56,14 +63,18 @@ final class ObjectsPerFrame {
     /** @param count the individuals of all regions together */
     Optional<Finding> fewerThan(int count) {
         BitSet lacking = framesWhere(frame -> objects[frame] < count);
-        if (share(lacking) <= TOLERATED) {
+        if (share(lacking) <= TOLERATED_WITH_COUNT) {
             return Optional.empty();
         }
-        long missing =
-                lacking.stream().mapToLong(frame -> count - objects[frame]).sum();
+        long missing = lacking.stream()
+                .mapToLong(frame -> (count - objects[frame]) * span(frame))
+                .sum();
         String message = inWords(lacking) + " have fewer individuals than the " + count + " that --count asks for";
-        return Optional.of(
-                new Finding(Cause.FEWER_THAN_COUNT, lacking, (double) missing / count / objects.length, message));
+        return Optional.of(new Finding(
+                Cause.FEWER_THAN_COUNT,
+                lacking,
+                (double) missing / count / view.labelled().count(),
+                message));
     }
 
     private BitSet framesWhere(IntPredicate test) {
@@ -72,8 +83,14 @@ final class ObjectsPerFrame {
         return frames;
     }
 
+    private long span(int frame) {
+        return view.span(frame).count();
+    }
+
+    /** Of all labelled frames: a period that is too dark to see anything may be a single frame of the view. */
     private double share(BitSet frames) {
-        return (double) frames.cardinality() / objects.length;
+        return (double) frames.stream().mapToLong(this::span).sum()
+                / view.labelled().count();
     }
 
     private String inWords(BitSet frames) {

@@ -218,6 +218,19 @@ class DoubtFinderTest {
     }
 
     @Test
+    void aCountedIndividualIsMissedInIdleFramesToo() {
+        config = config.with(new FixedConfig("always", 1));
+        int[] places = IntStream.rangeClosed(0, 30).toArray();
+        ArtifactRef index =
+                StoredJson.write(store, new VideoIndex.Distinct(video.digest(), video.index(), FRAMES, places, null));
+        video = Settings.with(
+                video, Map.of("distinct", Optional.of(new VideoInfo.Distinct("1".repeat(64), places.length, index))));
+        Doubt doubt = doubts(track(0, 30, DoubtFinderTest::walker)).get(0);
+        assertThat(doubt.frames()).containsExactly(new FrameRange(30, 60));
+        assertThat(doubt.severity()).isEqualTo(0.5);
+    }
+
+    @Test
     void onlyKeyFramesAndTheirNeighboursAreDecodedAndOnlyOnce() {
         video = Settings.with(video, Map.of("index", StoredJson.write(store, withKeyFrames(0, 12, 24, 36, 48, 59))));
         List<Integer> decoded = new ArrayList<>();

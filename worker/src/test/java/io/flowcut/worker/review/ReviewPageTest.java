@@ -9,12 +9,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.service.ProgramProcess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -222,6 +227,44 @@ class ReviewPageTest {
         browser.await("#paths-hint", "A dot ends each path");
         browser.awaitCount("#paths g", 2);
         browser.awaitCount("#objects .now", 1);
+    }
+
+    @Test
+    void theReportLeadsToDoubtfulFramesAndAReviewSettlesTheDoubts() throws Exception {
+        Path videos = folder.resolve("videos");
+        writePulsingSquare(videos.resolve("a"), 10);
+        writePulsingSquare(videos.resolve("b"), 50);
+        Path doubted = folder.resolve("doubted");
+        Reviewed.succeed("label", videos.toString(), "--out", doubted.toString(), "--count", "1");
+        browser.open(doubted.resolve("report.html").toUri());
+        browser.await("#doubts", "In the only track, the size of the mask often jumps");
+        browser.click(".doubtful:last-child button");
+        browser.await("#frame", "(12/24)");
+        assertThat(browser.run("return videos.selectedIndex")).isEqualTo(1L);
+
+        try (Reviewed review = new Reviewed(doubted.toString())) {
+            review.edit(new Edit.Accept(), "a", 1);
+            review.awaitLabels();
+            assertThat(Labels.json(doubted.resolve("run.json")).get("doubts").findValuesAsText("videoId"))
+                    .containsExactly("b");
+            review.edit(new Edit.Delete(), "b", 1);
+            review.awaitLabels();
+            assertThat(Labels.json(doubted.resolve("run.json")).findValuesAsText("cause"))
+                    .isEmpty();
+        }
+    }
+
+    private static void writePulsingSquare(Path clip, int top) throws IOException {
+        Files.createDirectories(clip);
+        for (int frame = 0; frame < 24; frame++) {
+            byte[] pixels = new byte[3 * 160 * 96];
+            Arrays.fill(pixels, (byte) 220);
+            int side = frame % 2 == 0 ? 14 : 17;
+            Rle.full(side, side)
+                    .placed(10 + 5 * frame, top, 160, 96)
+                    .forEachPixel(i -> Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) 40));
+            Pictures.write(new RgbImage(160, 96, pixels), clip.resolve(FrameSource.numbered(frame) + ".png"));
+        }
     }
 
     private Rle mask(int track, int frame) throws IOException {
