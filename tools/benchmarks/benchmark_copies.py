@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import cv2
+import numpy as np
 from PIL import Image
 
 COPIES = ("mirrored", "reversed", "smaller", "bars", "recoded")
@@ -49,6 +50,19 @@ class Change(NamedTuple):
         options = f"-vf {filters[self.copy]} -fps_mode passthrough -preset veryfast -crf {crf}"
         subprocess.run(["ffmpeg", "-v", "error", "-i", video, *options.split(), to], check=True)
 
+    def write_stack(self, stack: Path, to: Path) -> None:
+        """A microscope's stack is not compressed, so its recoded copy has half the signal and more noise."""
+        pages = np.array(cv2.imreadmulti(str(stack), flags=cv2.IMREAD_UNCHANGED)[1])
+        ordered = [pages[self.frame(number)] for number in range(self.frames)]
+        values = np.array([cv2.resize(page, self.size(), interpolation=cv2.INTER_AREA) for page in ordered], float)
+        if self.copy == "mirrored":
+            values = values[:, :, ::-1]
+        if self.copy == "recoded":
+            deviation = float(np.percentile(values, 99) - np.percentile(values, 1)) / 50
+            values = values / 2 + deviation * (3 + np.random.default_rng(0).standard_normal(values.shape))
+        padded = np.pad(values, ((0, 0), (self.bar(), self.bar()), (0, 0)))
+        cv2.imwritemulti(str(to), list(np.clip(np.rint(padded), 0, np.iinfo(pages.dtype).max).astype(pages.dtype)))
+
     def mask(self, mask: Image.Image) -> Image.Image:
         if self.copy == "mirrored":
             return mask.transpose(Image.Transpose.FLIP_LEFT_RIGHT)
@@ -67,6 +81,18 @@ class Change(NamedTuple):
         return ",".join([str(frame), fields[1], *(f"{number:g}" for number in box), *fields[6:]])
 
 
+def write_clip(clip: Path, copy: str, to: Path) -> Change:
+    if clip.suffix == ".tif":
+        change = Change(copy, *Image.open(clip).size, cv2.imcount(str(clip)))
+        change.write_stack(clip, to)
+    else:
+        capture = cv2.VideoCapture(str(clip))
+        properties = (cv2.CAP_PROP_FRAME_WIDTH, cv2.CAP_PROP_FRAME_HEIGHT, cv2.CAP_PROP_FRAME_COUNT)
+        change = Change(copy, *(int(capture.get(name)) for name in properties))
+        change.write_video(clip, to)
+    return change
+
+
 def write_copy(clips: Path, copy: str, to: Path) -> Path:
     """Writes the videos, masks and boxes of a set, unless that was done before."""
     if to.exists():
@@ -76,10 +102,7 @@ def write_copy(clips: Path, copy: str, to: Path) -> Path:
         shutil.rmtree(unfinished)
     (unfinished / "Videos").mkdir(parents=True)
     for video in sorted((clips / "Videos").iterdir()):
-        capture = cv2.VideoCapture(str(video))
-        properties = (cv2.CAP_PROP_FRAME_WIDTH, cv2.CAP_PROP_FRAME_HEIGHT, cv2.CAP_PROP_FRAME_COUNT)
-        change = Change(copy, *(int(capture.get(name)) for name in properties))
-        change.write_video(video, unfinished / "Videos" / video.name)
+        change = write_clip(video, copy, unfinished / "Videos" / video.name)
         for mask in (clips / "Annotations" / video.stem).glob("*.png"):
             folder = unfinished / "Annotations" / video.stem
             folder.mkdir(parents=True, exist_ok=True)

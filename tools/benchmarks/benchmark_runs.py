@@ -16,7 +16,7 @@ DINOV2 = "facebook/dinov2-small"
 CLASSES = "swan,bicycle,person,car,cow,horse,rope,surfboard,dog,motorbike,pig,gun"
 CUTS = "--set features.model=dinov2-small"
 # The sets that are also labelled in each of their copies.
-COPIED = ("davis17", "street")
+COPIED = ("davis17", "street", "robots", "nuclei")
 TRAININGS = {"training": "", "short-training": "--set training.steps=1000 --set training.learningRate=0.001"}
 
 
@@ -38,7 +38,7 @@ class Run(NamedTuple):
 
 
 RUNS = {
-    **{clips: Run(clips) for clips in ("davis17", "third", "fixed", "grey", "street", "animals", "cells")},
+    **{clips: Run(clips) for clips in (*COPIED, "third", "fixed", "grey", "animals", "cells")},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
     **{f"{clips}-{copy}": Run(clips, copy=copy) for clips in COPIED for copy in COPIES},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),

@@ -7,7 +7,7 @@ DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLI
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
 gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
-docs/benchmarks.md names the clips.
+The folders robots and nuclei have Videos and gt. docs/benchmarks.md names the clips.
 
 It needs its requirements.txt, ffmpeg, chromium and chromedriver. All parts together take hours on two cores. Each
 prints its numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so
@@ -57,7 +57,7 @@ def evaluations(name: str, runs: Runs) -> dict[str, dict[str, Any]]:
     truth, labels = runs.clips(name), runs.labels(name)
     if RUNS[name].clips == "street":
         return {kind: evaluate(kind, truth, labels) for kind in ("mot", "mot --masks")}
-    if RUNS[name].clips == "animals":
+    if RUNS[name].clips in ("animals", "robots", "nuclei"):
         return {"mot --centres": evaluate("mot --centres", truth, labels)}
     if RUNS[name].clips == "cells":
         return {"mot --masks": evaluate("mot --masks", truth, labels)}

@@ -70,7 +70,10 @@ public sealed interface VideoIndex {
 
     /** Images with the times and the shape of pixels that the metadata of TIFF files give. */
     sealed interface TimeLapse extends VideoIndex {
-        /** The mean seconds from one frame to the next; 0 where nothing says. */
+        /** Null where the images are read as they are stored. */
+@Nullable ImageReading reading();
+
+/** The mean seconds from one frame to the next; 0 where nothing says. */
         double interval();
 
         /** The seconds of each frame; none where they are evenly spaced. */

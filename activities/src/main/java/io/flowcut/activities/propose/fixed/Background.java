@@ -19,10 +19,13 @@ record Background(PlanarImage image, List<Blob> resting, boolean plain) {
     /** Pixels around an object that its blurred edge reaches. */
     private static final int EDGE = 2;
 
-    /** A smaller region of a single frame may be noise. */
+    /** A smaller region of a few frames may be noise. */
     private static final int FEWEST_PIXELS = 30;
 
-    static Background of(Sample sample) {
+    /** The share of the pixels in which two images of one scene agree. */
+private static final double SAME_SCENE = 0.9;
+
+static Background of(Sample sample) {
         return PlainGround.of(sample)
                 .map(ground -> new Background(ground, List.of(), /* plain= */ true))
                 .orElseGet(() -> overTime(sample));

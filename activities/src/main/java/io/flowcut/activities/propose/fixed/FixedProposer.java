@@ -96,10 +96,7 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
 
     @Override
     public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
-        return withShots(video, new FixedCamera(keys, host, progress), host);
-    }
-
-    private static VideoInfo withShots(VideoInfo video, FixedCamera camera, Host host) {
+        FixedCamera camera = new FixedCamera(keys, host, progress);
         List<FrameRange> shots = camera.chosen();
         VideoInfo described = video.withFixedCamera(Shots.inWholeVideo(shots, video, host.store()));
         if (shots.stream().map(camera::verdict).allMatch(Verdict::isSteady)) {

@@ -66,6 +66,11 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
                 pose.equals(Pose.SAME) ? image : pose.inverse().apply(image, Light.like(reference, image)), reference);
     }
 
+    /** The median of each three frames in a row. */
+    List<PlanarImage> byPeriod() {
+        return new ComputedList<>(frames.size() / 3, period -> median.byChannel(channel -> ranks(frames.subList(3 * period, 3 * period + 3), channel, 1)[0]));
+    }
+
     Sample halved() {
         UnaryOperator<PlanarImage> half = image -> image.map(Plane::halved);
         return new Sample(

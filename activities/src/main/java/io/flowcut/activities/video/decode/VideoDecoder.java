@@ -27,7 +27,8 @@ public final class VideoDecoder implements AutoCloseable {
     private final AVFrame frame;
     private AVCodecContext codec;
     private Orientation orientation;
-    private boolean flushing;
+    private boolean begun;
+private boolean flushing;
     private int errorsAtEnd;
     private long damaged;
 
@@ -105,7 +106,8 @@ public final class VideoDecoder implements AutoCloseable {
 
     /** Gives the decoder the next packet of the stream, or tells it that there is none. */
     private void feed(long wanted) {
-        flushing = !container.read(packet);
+        begun = true;
+flushing = !container.read(packet);
         if (flushing) {
             avcodec.avcodec_send_packet(codec, null);
         } else {
@@ -130,6 +132,10 @@ public final class VideoDecoder implements AutoCloseable {
 
     /** Goes to a key frame at or before a time stamp, in units of the time base; false when that fails. */
     public boolean seek(long timestamp) {
+        if (!begun) {
+            // Only the first packet names the encoder, by which FFmpeg works around its faults. Without that, 4:4:4 video of x264 before 2017 is garbled.
+            feed(Long.MIN_VALUE);
+        }
         boolean found = container.seek(timestamp);
         avcodec.avcodec_flush_buffers(codec);
         flushing = false;

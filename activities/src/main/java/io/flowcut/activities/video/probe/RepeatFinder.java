@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepeatFinder {
     /** To be raised, with that of {@link ProbeCache}, when other frames are found. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
     /** How much more a distinct frame changes than repeats do. Of what moves steadily, the next frame has changed twice as much. */
     private static final double CONTRAST = 3;
     /** Changes, in levels, that rounding makes. */
     private static final double STILL = 1;
-    /** The most, in levels, that strong compression changes. */
+    /** The most, in levels, that strong compression changes. After a cut or a change of light, all motion would else pass for that. */
     private static final double MOST_NOISE = 8;
     /** Frames in which compression has corrected the errors of a still image. */
     private static final int SETTLED = 3;
@@ -48,7 +48,7 @@ final class RepeatFinder {
         if (repeats > 0 && change.moved() > CONTRAST * Math.max(STILL, moved / repeats)) {
             endRepeats(change);
             begin(image, change);
-        } else if (change.moved() <= Math.max(STILL, step.moved() / CONTRAST)) {
+        } else if (change.moved() <= Math.max(STILL, Math.min(MOST_NOISE, step.moved() / CONTRAST))) {
             frames++;
             repeats++;
             moved += change.moved();

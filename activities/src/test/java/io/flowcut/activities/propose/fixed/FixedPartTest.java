@@ -220,6 +220,19 @@ class FixedPartTest {
     }
 
     @Test
+    void aBlankFrameDoesNotWipeThePatternFromTheBackground() {
+        Floor floor = (t, x, y) -> t == 0 ? 150 : 2 * Floor.BEDDING.grey(t, x, y) - 150;
+        assertSuitsAndFinds(new Arena(30, floor, t -> List.of(dark(30 + 6 * t, 80))), 1, 0.85);
+    }
+
+    @Test
+    void aLargeAnimalKeepsItsOutlineAtHalfTheSize() {
+        Arena arena = new Arena(30, Floor.BEDDING, t -> List.of(new Animal(40 + 5 * t, 80, 60, 44, 0, 30)));
+        assertThat(Scene.of(arena.shot(), Arena.SIZE, arena::read).size().width()).isEqualTo(120);
+        assertFinds(arena, 0, 1, 0.95);
+    }
+
+    @Test
     void aStoneThatIsPushedIsNoObject() {
         assertSuitsAndFinds(
                 new Arena(

@@ -66,6 +66,21 @@ class RepeatFinderTest {
     }
 
     @Test
+    void whatMovesAfterTheLightWasDimmedRepeatsNothing() throws Exception {
+        TestVideo video = TestVideo.h264("mp4", WIDTH, HEIGHT).showing(frame -> {
+            byte[] pixels = new byte[3 * WIDTH * HEIGHT];
+            for (int i = 0; i < pixels.length; i++) {
+                int x = i / 3 % WIDTH;
+                int y = i / 3 / WIDTH;
+                int grey = Math.hypot(x - 50 - 3 * frame, y - 80) < 6 ? 40 : y < 8 ? 105 : 230;
+                pixels[i] = (byte) (frame < 10 ? grey : 0.25 * grey);
+            }
+            return new RgbImage(WIDTH, HEIGHT, pixels);
+        });
+        assertThat(distinct(video, 20)).hasSize(20);
+    }
+
+    @Test
     void slowMotionAfterFastIsNoPause() throws Exception {
         IntToDoubleFunction place = frame -> frame < 10 ? 4 * frame : 36 + 0.3 * (frame - 9);
         TestVideo video = TestVideo.h264("mp4", WIDTH, HEIGHT).showing(frame -> square(place.applyAsDouble(frame), 0));
