@@ -8,6 +8,7 @@ import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess;
 import io.flowcut.worker.service.ProgramProcess.Release;
 import java.io.IOException;
@@ -165,7 +166,7 @@ class ReleasedOutputTest extends CommandTest {
     void aNamedRangeIsLabelledAgainFromItsStoredWorkAndKeepsItsDrawnTrack() throws IOException {
         unpackRelease("913ce73d");
         JsonNode released = json("labels/annotations.json");
-        Map<String, byte[]> masks = files("labels/masks");
+        Map<String, String> masks = Outputs.pixelDigests(folder.resolve("labels/masks"));
 
         succeed(
                 "label",
@@ -184,7 +185,9 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(framesByClass()).isEqualTo(Map.of("red", RANGE, "crate", RANGE));
         assertThat(json("labels/annotations.json").get("categories")).isEqualTo(released.get("categories"));
         assertThat(checked(json("labels/annotations.json"))).hasSize(1).isEqualTo(checked(released));
-        assertThat(files("labels/masks")).hasSameSizeAs(masks).containsAllEntriesOf(masks);
+        assertThat(Outputs.pixelDigests(folder.resolve("labels/masks")))
+                .isNotEmpty()
+                .isEqualTo(masks);
         // The method that divides the foreground has changed, so its objects and their masks alone are computed again.
         assertThat(json("labels/run.json").get("steps"))
                 .filteredOn(step -> step.get("step").asText().matches("flow|tokens|objects|crf"))

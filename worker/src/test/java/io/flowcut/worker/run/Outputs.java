@@ -2,6 +2,8 @@ package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
+import io.flowcut.activities.output.PalettePng;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.demo.DemoClip;
@@ -112,6 +114,20 @@ public final class Outputs {
                     byte[] sha256 = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file));
                     digests.put(name, HexFormat.of().formatHex(sha256));
                 }
+            }
+        }
+        return digests;
+    }
+
+    /** The digest of the pixels of each mask below a folder. Releases compress the same pixels in different ways. */
+    public static Map<String, String> pixelDigests(Path masks) throws IOException {
+        Map<String, String> digests = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(masks)) {
+            for (Path file : all.filter(one -> one.toString().endsWith(".png")).toList()) {
+                byte[] pixels = PalettePng.read(file).labels();
+                digests.put(
+                        masks.relativize(file).toString(),
+                        Hashing.sha256().hashBytes(pixels).toString());
             }
         }
         return digests;

@@ -156,9 +156,8 @@ class UpgradeTest {
 
     /** The digests of a video's masks, and its tracks and segments without the numbers that count through all videos. */
     private static List<Object> labels(Path out, String video) throws Exception {
-        List<Object> labels = new ArrayList<>(Outputs.labelDigests(out).entrySet().stream()
-                .filter(file -> file.getKey().contains(video))
-                .toList());
+        List<Object> labels = new ArrayList<>(
+                Outputs.pixelDigests(out.resolve("masks").resolve(video)).entrySet());
         for (String file : List.of("annotations.json", "segments.json")) {
             JsonNode all = Json.COMPACT.readTree(out.resolve(file).toFile());
             for (JsonNode track : all.get("annotations")) {
