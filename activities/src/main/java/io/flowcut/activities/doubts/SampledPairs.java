@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 /** Chooses a few pairs of neighbouring frames that are spread over a video and cheap to decode. */
 final class SampledPairs {
-    private static final int PAIRS = 12;
+    private static final int PAIRS = 8;
 
     /** Fewer pairs than this say too little, whatever they save. */
     private static final int FEWEST = 4;
