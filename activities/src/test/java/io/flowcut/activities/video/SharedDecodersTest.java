@@ -1,5 +1,8 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.testing.Golden;
+import io.flowcut.workflows.config.FootageConfig;
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
@@ -58,6 +61,19 @@ class SharedDecodersTest {
             for (int t = CHUNK * chunk; t < CHUNK * (chunk + 1); t++) {
                 assertThat(frames.read(t).pixels()).as("frame %d", t).isEqualTo(expected.get(t));
             }
+        }
+    }
+
+    @Test
+    void aDecoderThatBeginsWithASeekKnowsTheFaultsOfTheEncoder() {
+        // It is 4:4:4 video of an x264 that named itself only in the first packet.
+        Path file = Golden.shared().resolve("data/counted/Videos/mouse-field.mp4");
+        VideoSource source = new VideoSource("clip", file.toUri().toString(), Optional.empty());
+        video = new VideoProber(storage).probe(source.with(new FootageConfig("", "10f", 0, "", "", true, true, false, true, false)));
+        try (FrameSource fromStart = VideoIndex.open(video, storage);
+                FrameSource seeking = VideoIndex.open(video, storage)) {
+            fromStart.read(0);
+            assertThat(Arrays.mismatch(seeking.read(574).pixels(), fromStart.read(574).pixels())).isEqualTo(-1);
         }
     }
 

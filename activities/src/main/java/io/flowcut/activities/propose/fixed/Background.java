@@ -46,11 +46,12 @@ static Background of(Sample sample) {
             int bias = image.smoothDifference(other).quantile(0.5);
             image = plainer(image, other, levels.faint() / 2 + bias, 0);
         }
-        // What is lighter in one channel and darker in another is in both of those. It has come or gone, so some frames
-        // lack it.
-        for (int index = 0; index < sample.frames().size(); index += 3) {
-            PlanarImage frame = sample.frames().get(index);
-            image = plainer(image, frame, Math.max(levels.floor(), levels.faint() / 2), FEWEST_PIXELS);
+        // What is lighter in one channel and darker in another is in both of those, but is missing in some period.
+        for (PlanarImage then : sample.byPeriod()) {
+            // While the lights are off or the lens is covered, the patterns of the ground are missing too.
+            if (image.smoothDifference(then).quantile(SAME_SCENE) <= levels.faint()) {
+                image = plainer(image, then, Math.max(levels.floor(), levels.faint() / 2), FEWEST_PIXELS);
+            }
         }
         return image;
     }

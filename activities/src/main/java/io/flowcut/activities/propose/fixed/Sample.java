@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.workflows.video.FrameRange;
