@@ -30,6 +30,10 @@ final class FlawedTracks {
     private static final double JUMPING = 0.15;
 
     private static final double MANY = 1.0 / 3;
+    private static final double MOST = 0.5;
+
+    /** The mean score of all masks from which sure tracks make up for weak ones beside them. */
+    private static final double GOOD_MEAN_SCORE = 0.68;
 
     private final Cause cause;
     private final String flaw;
@@ -39,6 +43,7 @@ final class FlawedTracks {
     private int flawedTracks;
     private long masks;
     private long flawedMasks;
+    private double sumOfScores;
 
     private FlawedTracks(Cause cause, String flaw, Predicate<TrackSummary> hasFlaw) {
         this.cause = cause;
@@ -73,6 +78,7 @@ final class FlawedTracks {
     void add(TrackSummary track) {
         tracks++;
         masks += track.length();
+        sumOfScores += track.score() * track.length();
         if (track.length() > 0 && !track.isChecked() && hasFlaw.test(track)) {
             flawedTracks++;
             flawedMasks += track.length();
@@ -81,12 +87,23 @@ final class FlawedTracks {
     }
 
     Optional<Finding> finding() {
-        if (flawedTracks < (cause == Cause.SHORT_TRACKS ? FEWEST_SHORT : 1)) {
+        if (flawedTracks == 0) {
             return Optional.empty();
         }
         // By tracks, a few specks would outweigh the objects. By masks, even many fragments would hardly count.
         double share = cause == Cause.SHORT_TRACKS ? (double) flawedTracks / tracks : (double) flawedMasks / masks;
         String where = tracks == 1 ? "in the only track" : "in " + flawedTracks + " of " + tracks + " tracks";
-        return share <= MANY ? Optional.empty() : Optional.of(new Finding(cause, frames, share, where + ", " + flaw));
+        return isTooMuch(share)
+                ? Optional.of(new Finding(cause, frames, share, where + ", " + flaw))
+                : Optional.empty();
+    }
+
+    private boolean isTooMuch(double share) {
+        return switch (cause) {
+            case SHORT_TRACKS -> share > MANY && flawedTracks >= FEWEST_SHORT;
+            case LOW_SCORES -> share > MANY && sumOfScores < GOOD_MEAN_SCORE * masks;
+            case UNSTEADY_MASKS -> share > MOST;
+            default -> share > MANY;
+        };
     }
 }

@@ -187,6 +187,11 @@ class DoubtFinderTest {
     }
 
     @Test
+    void aWeakTrackBesideASureOneIsTolerated() {
+        assertThat(causes(WALKER.scored(0.9), WALKER.scored(0.6))).isEmpty();
+    }
+
+    @Test
     void framesWithFewerIndividualsThanTheCountAreNamedInAFewRanges() {
         config = config.with(new FixedConfig("always", 2));
         List<TrackMask> withGaps = WALKER.masks().stream()
