@@ -65,6 +65,7 @@ public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, Ste
         flaws.forEach(flaw -> flaw.finding().ifPresent(findings::add));
         if (seeksAllThatMoves()) {
             try (FrameSource frames = host.videos().apply(video.view())) {
+                frames.passThrough();
                 change.finding(frames, progress).ifPresent(findings::add);
             }
         }

@@ -93,6 +93,11 @@ final class FileFrames implements FrameSource {
     }
 
     @Override
+    public void passThrough() {
+        pattern.announcePass();
+    }
+
+    @Override
     public void close() {
         converter.close();
         decoders.leave(shared);

@@ -9,6 +9,9 @@ public interface FrameSource extends AutoCloseable {
     /** @throws FlowCutException of type BadInput when the frame cannot be decoded or has another size */
     RgbImage read(int index);
 
+    /** Says that no other reader will want the same frames soon, so that none are kept. */
+    default void passThrough() {}
+
     /** Name of a frame, for mask files: the input's file name without its ending, or the index with five digits. */
     default String name(int index) {
         return numbered(index);

@@ -11,12 +11,17 @@ final class ReadingPattern {
     private int last = Integer.MAX_VALUE;
     private int forward;
     private int jumps;
+    private boolean announced;
+
+    void announcePass() {
+        announced = true;
+    }
 
     /** Notes a read, and says whether the reader passes through the video, so that frames need not be kept for others. */
     boolean passesThrough(int wanted) {
         forward = wanted >= last ? forward + 1 : 0;
         jumps = wanted - last >= JUMP ? jumps + 1 : 0;
         last = wanted;
-        return jumps >= 2 || forward >= LONG_PASS;
+        return announced || jumps >= 2 || forward >= LONG_PASS;
     }
 }

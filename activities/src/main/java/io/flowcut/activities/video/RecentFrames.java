@@ -37,8 +37,19 @@ public final class RecentFrames {
     /** The frames of a video; to be used by one thread at a time, and closed. */
     public FrameSource open(VideoInfo video) {
         return new CachedFrames(() -> videos.apply(video)) {
+            private boolean passing;
+
+            @Override
+            public void passThrough() {
+                passing = true;
+            }
+
             @Override
             public RgbImage read(int index) {
+                if (passing) {
+                    source().passThrough();
+                    return source().read(index);
+                }
                 Frame frame = new Frame(video.digest(), index);
                 RgbImage image = images.getIfPresent(frame);
                 if (image == null) {

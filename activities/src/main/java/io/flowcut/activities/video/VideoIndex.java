@@ -71,9 +71,10 @@ public sealed interface VideoIndex {
     /** Images with the times and the shape of pixels that the metadata of TIFF files give. */
     sealed interface TimeLapse extends VideoIndex {
         /** Null where the images are read as they are stored. */
-@Nullable ImageReading reading();
+        @Nullable
+        ImageReading reading();
 
-/** The mean seconds from one frame to the next; 0 where nothing says. */
+        /** The mean seconds from one frame to the next; 0 where nothing says. */
         double interval();
 
         /** The seconds of each frame; none where they are evenly spaced. */

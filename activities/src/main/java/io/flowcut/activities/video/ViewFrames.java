@@ -59,6 +59,11 @@ public final class ViewFrames implements FrameSource {
     }
 
     @Override
+    public void passThrough() {
+        whole.passThrough();
+    }
+
+    @Override
     public void close() {
         whole.close();
     }

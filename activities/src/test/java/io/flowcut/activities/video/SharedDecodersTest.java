@@ -1,21 +1,21 @@
 package io.flowcut.activities.video;
 
-import io.flowcut.activities.testing.Golden;
-import io.flowcut.workflows.config.FootageConfig;
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -69,11 +69,14 @@ class SharedDecodersTest {
         // It is 4:4:4 video of an x264 that named itself only in the first packet.
         Path file = Golden.shared().resolve("data/counted/Videos/mouse-field.mp4");
         VideoSource source = new VideoSource("clip", file.toUri().toString(), Optional.empty());
-        video = new VideoProber(storage).probe(source.with(new FootageConfig("", "10f", 0, "", "", true, true, false, true, false)));
+        video = new VideoProber(storage)
+                .probe(source.with(new FootageConfig("", "10f", 0, "", "", true, true, false, true, false)));
         try (FrameSource fromStart = VideoIndex.open(video, storage);
                 FrameSource seeking = VideoIndex.open(video, storage)) {
             fromStart.read(0);
-            assertThat(Arrays.mismatch(seeking.read(574).pixels(), fromStart.read(574).pixels())).isEqualTo(-1);
+            assertThat(Arrays.mismatch(
+                            seeking.read(574).pixels(), fromStart.read(574).pixels()))
+                    .isEqualTo(-1);
         }
     }
 

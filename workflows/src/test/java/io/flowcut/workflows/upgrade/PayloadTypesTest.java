@@ -72,8 +72,8 @@ public class PayloadTypesTest {
             "Footage.timeSource",
             // Only in the workflow of a video, which workers of other versions leave alone.
             "VideoCheckpoint.planned",
-"VideoCheckpoint.inParts",
-"VideoActivities$ChunkSearch.parts",
+            "VideoCheckpoint.inParts",
+            "VideoActivities$ChunkSearch.parts",
             "VideoActivities$ObjectsFound.proposers",
             "VideoActivities$ChunksMissing.better",
             "VideoActivities$ChunksMissing.stages",

@@ -23,9 +23,9 @@ record Background(PlanarImage image, List<Blob> resting, boolean plain) {
     private static final int FEWEST_PIXELS = 30;
 
     /** The share of the pixels in which two images of one scene agree. */
-private static final double SAME_SCENE = 0.9;
+    private static final double SAME_SCENE = 0.9;
 
-static Background of(Sample sample) {
+    static Background of(Sample sample) {
         return PlainGround.of(sample)
                 .map(ground -> new Background(ground, List.of(), /* plain= */ true))
                 .orElseGet(() -> overTime(sample));

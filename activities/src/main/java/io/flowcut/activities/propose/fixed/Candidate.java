@@ -19,7 +19,8 @@ record Candidate(Blob blob, double contrast, double margin, double outline, doub
 
     /** Whether it is the ring that diffraction draws around another one, or a faint shadow that clings to it. */
     boolean isFringeOf(Candidate other) {
-        double distance = other.blob.ellipse().distance(blob.ellipse().x(), blob.ellipse().y());
+        double distance =
+                other.blob.ellipse().distance(blob.ellipse().x(), blob.ellipse().y());
         return contrast < other.contrast && distance < (2 * contrast < other.contrast ? ADJACENT : INSIDE);
     }
 

@@ -88,6 +88,7 @@ record FixedCamera(VideoKeys keys, Host host, StepProgress progress) {
         VideoInfo view = keys.video();
         StepProgress looked = progress.tally("frames tested for a fixed camera");
         try (FrameSource source = host.videos().apply(view)) {
+            source.passThrough();
             return at.apply(new FrameSize(view.width(), view.height()), t -> {
                 looked.finished(0);
                 return source.read(t);

@@ -58,6 +58,7 @@ record FixedFinder(Host host, VideoKeys keys) {
         FrameObjects[] frames = new FrameObjects[part.size()];
         Arrays.setAll(frames, t -> new FrameObjects(part.first() + t, size.width(), size.height(), List.of()));
         try (FrameSource source = host.videos().apply(view)) {
+            source.passThrough();
             IntFunction<RgbImage> read = t -> {
                 done.accept(0);
                 return source.read(t);

@@ -69,7 +69,10 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
 
     /** The median of each three frames in a row. */
     List<PlanarImage> byPeriod() {
-        return new ComputedList<>(frames.size() / 3, period -> median.byChannel(channel -> ranks(frames.subList(3 * period, 3 * period + 3), channel, 1)[0]));
+        return new ComputedList<>(
+                frames.size() / 3,
+                period ->
+                        median.byChannel(channel -> ranks(frames.subList(3 * period, 3 * period + 3), channel, 1)[0]));
     }
 
     Sample halved() {

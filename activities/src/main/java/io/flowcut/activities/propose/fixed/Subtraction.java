@@ -19,8 +19,6 @@ final class Subtraction {
     /** A blob with a lower {@link Candidate#outline} is the place where something of the background has been. */
     private static final double GHOST = 0.4;
 
-    
-
     private final Background background;
     private final Levels levels;
     private final Examples examples;
@@ -95,7 +93,9 @@ final class Subtraction {
     }
 
     private static List<Candidate> withoutFringes(List<Candidate> all) {
-        return all.stream().filter(one -> all.stream().noneMatch(one::isFringeOf)).toList();
+        return all.stream()
+                .filter(one -> all.stream().noneMatch(one::isFringeOf))
+                .toList();
     }
 
     private int nextSeed(short[] values, short[] limits, int from) {

@@ -28,7 +28,7 @@ public final class VideoDecoder implements AutoCloseable {
     private AVCodecContext codec;
     private Orientation orientation;
     private boolean begun;
-private boolean flushing;
+    private boolean flushing;
     private int errorsAtEnd;
     private long damaged;
 
@@ -107,7 +107,7 @@ private boolean flushing;
     /** Gives the decoder the next packet of the stream, or tells it that there is none. */
     private void feed(long wanted) {
         begun = true;
-flushing = !container.read(packet);
+        flushing = !container.read(packet);
         if (flushing) {
             avcodec.avcodec_send_packet(codec, null);
         } else {
@@ -133,7 +133,8 @@ flushing = !container.read(packet);
     /** Goes to a key frame at or before a time stamp, in units of the time base; false when that fails. */
     public boolean seek(long timestamp) {
         if (!begun) {
-            // Only the first packet names the encoder, by which FFmpeg works around its faults. Without that, 4:4:4 video of x264 before 2017 is garbled.
+            // Only the first packet names the encoder, by which FFmpeg works around its faults. Without that, 4:4:4
+            // video of x264 before 2017 is garbled.
             feed(Long.MIN_VALUE);
         }
         boolean found = container.seek(timestamp);

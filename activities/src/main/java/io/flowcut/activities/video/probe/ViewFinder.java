@@ -1,12 +1,12 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
@@ -90,13 +90,15 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         VideoIndex index =
                 new VideoIndex.Distinct(video.digest(), video.index(), frames, places, plain ? null : layout);
         Optional<ImageReading> fitted = fittedLevels(whole.index());
-boolean asItIs = plain && places.length == frames && fitted.isEmpty();
+        boolean asItIs = plain && places.length == frames && fitted.isEmpty();
         Optional<ArtifactRef> view =
                 asItIs ? Optional.empty() : Optional.of(StoredJson.write(storage.artifacts(), index));
         // The video keeps its digest, for corrections are bound to that; the keys of all steps follow from this one.
         // A digest that lists the frames does not depend on the version that found them.
-Sha256 digest = new Sha256().text("distinct " + (plain ? RepeatFinder.VERSION : 1)).text(video.digest());
-fitted.map(Json::text).ifPresent(digest::text);
+        Sha256 digest = new Sha256()
+                .text("distinct " + (plain ? RepeatFinder.VERSION : 1))
+                .text(video.digest());
+        fitted.map(Json::text).ifPresent(digest::text);
         if (!plain) {
             digest.text(Json.text(List.of(VERSION, places, layout, toneMapped)));
         }
@@ -110,7 +112,8 @@ fitted.map(Json::text).ifPresent(digest::text);
 
     /** Levels that were fitted to the noise, which the digest of the video does not cover. */
     private static Optional<ImageReading> fittedLevels(VideoIndex index) {
-        return Optional.ofNullable(index instanceof VideoIndex.TimeLapse lapse ? lapse.reading() : null).filter(reading -> reading.byPercentiles() != null);
+        return Optional.ofNullable(index instanceof VideoIndex.TimeLapse lapse ? lapse.reading() : null)
+                .filter(reading -> reading.byPercentiles() != null);
     }
 
     /** @param distinct number of frames that are worked on */

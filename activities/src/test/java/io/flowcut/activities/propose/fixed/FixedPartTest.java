@@ -228,7 +228,8 @@ class FixedPartTest {
     @Test
     void aLargeAnimalKeepsItsOutlineAtHalfTheSize() {
         Arena arena = new Arena(30, Floor.BEDDING, t -> List.of(new Animal(40 + 5 * t, 80, 60, 44, 0, 30)));
-        assertThat(Scene.of(arena.shot(), Arena.SIZE, arena::read).size().width()).isEqualTo(120);
+        assertThat(Scene.of(arena.shot(), Arena.SIZE, arena::read).size().width())
+                .isEqualTo(120);
         assertFinds(arena, 0, 1, 0.95);
     }
 
