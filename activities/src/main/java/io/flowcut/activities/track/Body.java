@@ -198,11 +198,6 @@ final class Body implements Footprint {
         return Math.sqrt(area);
     }
 
-    /** How far from its expected place it may have met another. */
-    double reach() {
-        return Math.max(size(), SIZES * size() + MISSES * miss);
-    }
-
     boolean wasJustSeen() {
         return frames == 1;
     }

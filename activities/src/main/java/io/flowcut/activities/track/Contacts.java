@@ -88,7 +88,7 @@ record Contacts<T>(FrameLinker<T> linker, int count, double usualArea) {
     private OptionalInt nearestWithRoom(T owner, List<Body> blobs, List<List<T>> owners, boolean isMissed) {
         Body body = body(owner);
         OptionalInt nearest = OptionalInt.empty();
-        double least = Math.max(body.reach(), Math.sqrt(usualArea));
+        double least = Math.max(body.size(), Math.sqrt(usualArea));
         for (int i = 0; i < blobs.size(); i++) {
             Blob blob = blobs.get(i).pixels();
             // The distance of the centres spares most blobs a pass over their pixels.

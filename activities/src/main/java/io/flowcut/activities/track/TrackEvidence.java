@@ -40,6 +40,9 @@ final class TrackEvidence {
     private static final double BESIDE = 1.5;
     private static final int COMPARED = 8;
 
+    /** The frames that each sudden end of a track counts against it, unless the shot is very short. */
+    private static final int MOMENT = 5;
+
     /** The tracks that plainly live. */
     private final List<Fragment> examples;
 
@@ -125,8 +128,9 @@ final class TrackEvidence {
                 .filter(end -> end.frame() > 0 && end.frame() < frames - 1)
                 .mapToDouble(end -> end.mask().touchesBorder() ? 0.5 : 1)
                 .sum();
-        double moment = Math.min(5, frames / 15.0)
-                * Math.max(1, Math.sqrt(usualArea / one.course().area()));
+        // The smaller it is, the longer it has to last: crumbs and dust travel too.
+        double moment = Math.min(MOMENT, frames / 15.0)
+                * Math.max(1, usualArea / one.course().area());
         return one.length() / (one.track().span().size() + sudden * moment);
     }
 

@@ -143,7 +143,7 @@ final class PlanCommand extends BaseCommand {
         String frames = switch (stage.scope()) {
             case CHUNK -> "for each chunk";
             case PART -> "for each part";
-case WINDOW -> "for each chunk or window";
+            case WINDOW -> "for each chunk or window";
             case VIDEO -> "for the whole video";
         };
         return frames

@@ -14,7 +14,7 @@ final class ChangedRegion {
     /** From this share of the peak on, a pixel belongs to the object. It is low enough for wings and fins. */
     private static final double FAINT = 0.15;
 
-    /** A body exceeds this share of the peak somewhere. Most shadows and reflections beside it do not. */
+    /** A body exceeds this share of the peak somewhere, unless all of it is far above the threshold. Most shadows and reflections beside it do not. */
     private static final double CORE = 0.4;
 
     /** Limbs thinner than this share of their body are left out. They would join neighbours, and they come and go with the light. */
@@ -90,19 +90,18 @@ final class ChangedRegion {
         for (int part = 1; part < parts.end(); part++) {
             Box around = parts.box(part).grown(2, 2).within(relative.all());
             Plane mask = parts.mask(part, around);
-            if (parts.area(part) >= FEWEST_PIXELS && core.cut(around).sum(mask) > 0) {
+            if (parts.area(part) >= FEWEST_PIXELS) {
                 double own = steps(frame, mask, around);
                 Blob blob = compared.frame().blob(mask, around.moved(box.left(), box.top()));
                 double contrast = sharp.cut(around).sum(mask) * peak / 255 / blob.area();
                 int centre = (int) blob.ellipse().y() * compared.difference().width()
                         + (int) blob.ellipse().x();
-                bodies.add(new Candidate(
-                        blob,
-                        contrast,
-                        contrast / compared.thresholds().at(centre),
-                        own / Math.max(1, own + steps(background, mask, around)),
-                        thickness,
-                        compared.frame().green().cuts(blob.box().grown((int) thickness, (int) thickness))));
+                double margin = contrast / compared.thresholds().at(centre);
+                double outline = own / Math.max(1, own + steps(background, mask, around));
+                boolean cut = compared.frame().green().cuts(blob.box().grown((int) thickness, (int) thickness));
+                if (margin > Levels.STRONG || core.cut(around).sum(mask) > 0) {
+                    bodies.add(new Candidate(blob, contrast, margin, outline, thickness, cut));
+                }
             }
         }
         return bodies;
