@@ -134,7 +134,7 @@ public final class VideoDecoder implements AutoCloseable {
     public boolean seek(long timestamp) {
         if (!begun) {
             // Only the first packet names the encoder, by which FFmpeg works around its faults. Without that, 4:4:4
-            // video of x264 before 2017 is garbled.
+            // video of x264 before build 151 is garbled.
             feed(Long.MIN_VALUE);
         }
         boolean found = container.seek(timestamp);
