@@ -61,7 +61,7 @@ class Change(NamedTuple):
             deviation = float(np.percentile(values, 99) - np.percentile(values, 1)) / 50
             values = values / 2 + deviation * (3 + np.random.default_rng(0).standard_normal(values.shape))
         padded = np.pad(values, ((0, 0), (self.bar(), self.bar()), (0, 0)))
-        cv2.imwritemulti(str(to), list(np.clip(np.rint(padded), 0, np.iinfo(pages.dtype).max).astype(pages.dtype)))
+        cv2.imwritemulti(str(to), list(np.clip(np.rint(padded), 0, 256**pages.itemsize - 1).astype(pages.dtype)))
 
     def mask(self, mask: Image.Image) -> Image.Image:
         if self.copy == "mirrored":

@@ -131,7 +131,21 @@ final class TrackEvidence {
         // The smaller it is, the longer it has to last: crumbs and dust travel too.
         double moment = Math.min(MOMENT, frames / 15.0)
                 * Math.max(1, usualArea / one.course().area());
-        return one.length() / (one.track().span().size() + sudden * moment);
+        return one.length() / (one.length() + sudden * moment + missed(one, 2 * moment));
+    }
+
+    /** The frames in its gaps. A long one counts no more than two sudden ends, since an animal may spend most of its time in a shelter. */
+    private static double missed(Fragment one, double longest) {
+        if (one.length() == one.track().span().size()) {
+            return 0;
+        }
+        double missed = 0;
+        int expected = one.first();
+        for (TrackMask mask : one.track().masks()) {
+            missed += Math.min(longest, mask.frame() - expected);
+            expected = mask.frame() + 1;
+        }
+        return missed;
     }
 
     private double independence(Fragment one) {

@@ -24,6 +24,7 @@ record Examples(double area, double thickness, double together, double contrast,
     /** Blobs below this share of the usual area are crumbs and pieces, unless they have half the contrast of the objects. */
     private static final double SMALLEST = 0.2;
 
+    /** The share of the usual thickness that a dim object has, at least. */
     private static final double THINNEST = 0.45;
 
     /** What reaches in from outside with so many times the usual thickness is a hand. Animals that touch are larger, but hardly thicker. */
@@ -35,7 +36,7 @@ record Examples(double area, double thickness, double together, double contrast,
     /** The side of a tiny object, relative to the frame's. */
     private static final double TINY = 0.015;
 
-    /** The factor by which the sides and the colours of objects that look alike may differ. */
+    /** The factor by which the sides of objects that look alike may differ, and the roots of their contrasts. */
     private static final double ALIKE = 1.25;
 
     /** @param offset the mean colour less that of the ground */

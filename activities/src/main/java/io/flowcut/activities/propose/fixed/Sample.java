@@ -20,7 +20,7 @@ import org.bytedeco.opencv.opencv_core.Mat;
  *
  * @param dark nearly the darkest value of each pixel
  * @param light nearly the lightest
- * @param pans whether the camera moves further than a tremble and two knocks explain
+ * @param pans whether the corners move further than a tremble and two knocks explain. The frames then stay in their poses
  */
 record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, PlanarImage light, boolean pans) {
     private static final int FRAMES = 25;
@@ -50,15 +50,16 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
         int count = frames.size();
         PlanarImage middle = frames.get(count / 2);
         List<Pose> poses = frames.stream().map(new Alignment(middle)::of).toList();
+        boolean pans = pans(poses, middle.size());
         for (int t = 0; t < count; t++) {
-            frames.set(t, aligned(frames.get(t), poses.get(t), middle));
+            frames.set(t, aligned(frames.get(t), pans ? Pose.SAME : poses.get(t), middle));
         }
         int outliers = count > FRAMES / 2 ? 1 : 0;
         List<Plane[]> ranked = IntStream.range(0, middle.channels())
                 .mapToObj(channel -> ranks(frames, channel, outliers, count / 2, count - 1 - outliers))
                 .toList();
         IntFunction<PlanarImage> image = rank -> middle.byChannel(channel -> ranked.get(channel)[rank]);
-        return new Sample(frames, image.apply(0), image.apply(1), image.apply(2), pans(poses, middle.size()));
+        return new Sample(frames, image.apply(0), image.apply(1), image.apply(2), pans);
     }
 
     /** An image as it would look at the moment of a reference, towards which it has this pose. */

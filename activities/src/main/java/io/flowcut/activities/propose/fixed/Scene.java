@@ -87,7 +87,9 @@ record Scene(Background background, Background withoutMotionless, Levels levels,
         Levels levels = Levels.of(sample, background.image(), 1, background.plain());
         List<Evidence> frames = Evidence.of(sample, background, levels);
         Examples examples = Examples.of(frames, background.image(), levels);
-        Verdict verdict = sample.pans() ? Verdict.NOTHING : Verdict.of(frames, levels, background.plain());
+        // On a plain ground, the only corners are those of objects, which may drift together.
+        boolean cameraMoves = sample.pans() && !background.plain();
+        Verdict verdict = cameraMoves ? Verdict.NOTHING : Verdict.of(frames, levels, background.plain());
         if (background.plain() && examples.area() > LARGE) {
             levels = Levels.of(sample, background.image(), 2, background.plain());
         }

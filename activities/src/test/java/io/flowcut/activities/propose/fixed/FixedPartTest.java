@@ -9,6 +9,7 @@ import io.flowcut.activities.propose.fixed.Arena.Floor;
 import io.flowcut.activities.track.ObjectCount;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -231,6 +232,25 @@ class FixedPartTest {
         assertThat(Scene.of(arena.shot(), Arena.SIZE, arena::read).size().width())
                 .isEqualTo(120);
         assertFinds(arena, 0, 1, 0.95);
+    }
+
+    @Test
+    void anAnimalThatHidesMostOfTheTimeKeepsItsTrack() {
+        Arena arena = new Arena(
+                160,
+                Floor.PLAIN,
+                t -> t < 20 || t >= 140 ? List.of(dark(30 + 4 * Math.min(t, 159 - t), 80)) : List.of());
+        assertThat(arena.tracks().values())
+                .singleElement()
+                .satisfies(track -> assertThat(track).hasSize(40));
+    }
+
+    @Test
+    void beadsThatDriftTogetherAreNotTakenForAPan() {
+        IntFunction<List<Animal>> beads = t -> IntStream.range(0, 24)
+                .mapToObj(i -> new Animal(15 + 34 * (i % 6) + t, 20 + 36 * Math.floorDiv(i, 6) + i % 5, 10, 10, 0, 250))
+                .toList();
+        assertSuitsAndFinds(new Arena(25, (t, x, y) -> 10, beads), 24, 0.85);
     }
 
     @Test
