@@ -191,6 +191,7 @@ class HandOverTest {
         assertThat(steps.calls("flow")).hasSize(VIDEOS);
     }
 
+    @Timeout(120)
     @Test
     void areStartedAgainWhenSomebodyTerminatedThem(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
@@ -227,9 +228,15 @@ class HandOverTest {
         TestServiceStubs service = TestServiceStubs.newServiceStubs(TestServiceStubsOptions.newBuilder()
                 .setChannel(environment.getWorkflowServiceStubs().getRawChannel())
                 .validateAndBuildWithDefaults());
+        long ahead = environment.currentTimeMillis() - System.currentTimeMillis();
         ScheduledExecutorService nudges = Executors.newSingleThreadScheduledExecutor();
         ScheduledFuture<?> nudge = nudges.scheduleWithFixedDelay(
                 () -> {
+                    // Once time has skipped, any lock is that of the video's new run, and to give it back would stop
+                    // the server.
+                    if (environment.currentTimeMillis() - System.currentTimeMillis() > ahead + 60_000) {
+                        return;
+                    }
                     LOG.warn("time stands still after a termination: a lock of the test server is given back");
                     service.blockingStub().unlockTimeSkipping(UnlockTimeSkippingRequest.getDefaultInstance());
                 },
