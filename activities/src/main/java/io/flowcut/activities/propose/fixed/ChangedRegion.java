@@ -94,7 +94,7 @@ final class ChangedRegion {
                 double own = steps(frame, mask, around);
                 Blob blob = compared.frame().blob(mask, around.moved(box.left(), box.top()));
                 double contrast = sharp.cut(around).sum(mask) * peak / 255 / blob.area();
-                int centre = (int) blob.ellipse().y() * compared.difference().width()
+                int centre = ((int) blob.ellipse().y()) * compared.difference().width()
                         + (int) blob.ellipse().x();
                 double margin = contrast / compared.thresholds().at(centre);
                 double outline = own / Math.max(1, own + steps(background, mask, around));

@@ -67,7 +67,9 @@ record Grid(float[] cells) {
     }
 
     double at(double x, double y, FrameSize size) {
-        return cells[(int) (y * SIDE / size.height()) * SIDE + (int) (x * SIDE / size.width())];
+        int row = (int) (y * SIDE / size.height());
+        int column = (int) (x * SIDE / size.width());
+        return cells[row * SIDE + column];
     }
 
     double median() {
