@@ -187,6 +187,9 @@ final class ModelRegistry {
 
     /** Gives a version the alias if it deserves it. Where no metrics decide that, returns a line that says so. */
     private Optional<String> chooseChampion(TrackingEvent.ModelRegistered model, String version) {
+        if (model.tags().containsKey(TrackingEvent.ModelRegistered.FAILED_CHECK)) {
+            return Optional.of(uri(model, version) + " has failed its check, and does not become @" + CHAMPION);
+        }
         Optional<JsonNode> champion = RefusedException.unless(
                         e -> NO_ALIAS.contains(e.code()), () -> aliased(model.name(), CHAMPION))
                 .filter(found -> found.has("version"));

@@ -115,6 +115,9 @@ public sealed interface TrackingEvent {
         /** The folder of a training's model, in its output and among the artifacts of its run. */
         public static final String FOLDER = "model";
 
+        /** A version with this tag, which has the reason, never becomes the champion. */
+        public static final String FAILED_CHECK = "flowcut.failedCheck";
+
         public ModelRegistered {
             tags = Map.copyOf(tags);
         }

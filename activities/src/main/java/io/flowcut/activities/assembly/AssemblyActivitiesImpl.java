@@ -16,14 +16,20 @@ public record AssemblyActivitiesImpl(Storage storage) implements AssemblyActivit
 
     @Override
     public SegmentSelection selectSegments(SelectRequest request) {
-        return ActivityBoundary.call(progress -> DatasetFiles.isDataset(storage.files(), Location.of(request.labels()))
-                ? new AnnotatedSelector(storage, request, progress).process()
-                : new SegmentSelector(storage.artifacts(), new LabelFiles(storage.files())).process(request, progress));
+        return ActivityBoundary.call(progress -> {
+            if (DatasetFiles.isDataset(storage.files(), Location.of(request.labels()))) {
+                return new AnnotatedSelector(storage, request, progress).process();
+            }
+            LabelFiles files = new LabelFiles(storage.files());
+            return request.config().confirm()
+                    ? new ConfirmedSelector(storage.artifacts(), files).process(request, progress)
+                    : new SegmentSelector(storage.artifacts(), files).process(request, progress);
+        });
     }
 
     @Override
     public AssemblyResult writeDataset(WriteRequest request) {
-        return ActivityBoundary.call(progress -> new TrainingDataset(storage.artifacts(), storage.files())
+        return ActivityBoundary.call(progress -> new TrainingDataset(storage)
                 .write(request, new OutputFolder(storage.files(), request.output()), progress));
     }
 }

@@ -3,6 +3,7 @@ package io.flowcut.activities.assembly;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -28,7 +29,8 @@ record DatasetCard(
         SplitStatistics val,
         List<Provenance> labelledBy,
         Reviews reviews,
-        LeftOut leftOut) {
+        LeftOut leftOut,
+        EvidenceWriter evidence) {
     /** Version of the layout of dataset.json. */
     private static final int FORMAT_VERSION = 1;
 
@@ -41,6 +43,11 @@ record DatasetCard(
         description.put("labels", labels.sorted().toList());
         if (!reviews.estimates().isEmpty()) {
             description.put("estimates", reviews.estimates());
+        }
+        if (!evidence.isEmpty()) {
+            description.put("evidence", true);
+            description.put("pseudoLabels", evidence.counts());
+            description.put("heldBackWindows", evidence.windows());
         }
         description.put("classes", request.classes());
         description.put("config", Map.of("assembly", request.config()));
@@ -102,6 +109,7 @@ record DatasetCard(
                 .append(row("segments", train.segments, val.segments))
                 .append(row("instances", train.instances, val.instances))
                 .append(String.format(Locale.ROOT, "| mean score | %.3f | %.3f |\n", train.meanScore, val.meanScore))
+                .append(kinds())
                 .append(classes())
                 .append(histogram("Length of the videos in frames", side -> side.framesOfVideos))
                 .append(histogram("Frames from one frame of a segment to the next", side -> side.framesBetween))
@@ -116,12 +124,16 @@ record DatasetCard(
                             text.append("- " + escaped(Location.of(labels).name()) + ": " + estimate.text() + "\n"));
         }
         text.append("\n## How it was selected\n\n");
-        text.append("IoU of neighbouring masks above " + config.minIou());
+        text.append(
+                evidence.isEmpty()
+                        ? "IoU of neighbouring masks above " + config.minIou()
+                        : "Confirmed pseudo-labels in frames that cover each video");
         text.append(", quality score at least " + config.minScore());
         text.append(", each mask at least " + config.minArea() + " of the image, ");
         text.append(config.valShare() + " of the videos for validation (seed " + config.seed() + ").");
         text.append(" Digest " + digest + ".\n\n");
-        text.append("Masks that people drew or checked are not filtered. Left out: " + leftOut.text() + ".\n\n");
+        text.append("Masks that people drew or checked are not filtered. Left out"
+                + (evidence.isEmpty() ? "" : " of the chosen frames") + ": " + leftOut.text() + ".\n\n");
         text.append("## Limits\n\n" + limits() + "The frames are not part of the dataset;");
         return text + " videos.jsonl says where they lie, and their licence is that of the videos.\n";
     }
@@ -175,6 +187,26 @@ record DatasetCard(
         return method.has(Provenance.Source.DETECTOR)
                 ? "they show what a detector found, and small or hidden objects may be missing"
                 : "they show what moves against the camera, objects that move alike may be one, and what stands still is missing";
+    }
+
+    private String kinds() {
+        if (evidence.isEmpty()) {
+            return "";
+        }
+        VideoEvidence.Counts counts = evidence.counts();
+        String copy = request.config().copy().isEmpty() ? "" : ", and by their agreement with a second labelling";
+        return "\n## Kinds of pseudo-label\n\nThe masks were sorted by the scores and the steadiness of their tracks"
+                + copy + ".\n\n"
+                + "| kind | masks | use |\n|---|---|---|\n"
+                + row(
+                        "confirmed",
+                        counts.confirmed(),
+                        "objects; " + counts.heldBack() + " are held back to judge a model")
+                + row("doubtful", counts.doubtful(), "neither object nor background")
+                + row("refuted", counts.refuted(), "negatives")
+                + "\n![Samples of each kind](" + OutputNames.PSEUDO_LABELS + ")\n\n"
+                + "train.json has only confirmed masks. A trainer that does not read " + VideoEvidence.FILE
+                + " learns the doubtful ones as background.\n";
     }
 
     private String classes() {

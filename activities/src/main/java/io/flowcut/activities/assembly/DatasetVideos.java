@@ -36,6 +36,7 @@ final class DatasetVideos {
      * @param segments number of its segments, at least 1
      * @param ignored the pixels that were not looked at; null where there are none
      * @param split the side that an annotated dataset has it on, {@code train} or {@code val}; null where it says none
+     * @param evidence where its {@link VideoEvidence} begins, counted like the offset; null where its labels were not sorted
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record IndexedVideo(
@@ -51,7 +52,8 @@ final class DatasetVideos {
 
             @Nullable Rle ignored,
 
-            @Nullable String split) {
+            @Nullable String split,
+            @Nullable Long evidence) {
         /** Whether its labels are those of an annotated dataset, and not FlowCut's. */
         boolean annotated() {
             return labelledBy.has(Provenance.Source.ANNOTATED_DATASET);

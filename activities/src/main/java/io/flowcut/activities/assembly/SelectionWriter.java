@@ -25,6 +25,7 @@ final class SelectionWriter implements AutoCloseable {
     private long written;
     private long offset;
     private int segments;
+    private @Nullable Long evidence;
 
     SelectionWriter(ArtifactStore store, Provenance labelledBy) {
         this.labelledBy = labelledBy;
@@ -37,6 +38,16 @@ final class SelectionWriter implements AutoCloseable {
         sink.write(line);
         written += line.length;
         segments++;
+    }
+
+    /** Follows the last segment of its video. */
+    void add(VideoEvidence sorted) {
+        if (segments > 0) {
+            byte[] line = Json.line(sorted);
+            sink.write(line);
+            evidence = written;
+            written += line.length;
+        }
     }
 
     /** Ends a video, with the arguments of {@link IndexedVideo}. One without segments is left out. */
@@ -60,10 +71,12 @@ final class SelectionWriter implements AutoCloseable {
                     offset,
                     segments,
                     ignored,
-                    split));
+                    split,
+                    evidence));
         }
         offset = written;
         segments = 0;
+        evidence = null;
     }
 
     boolean isEmpty() {

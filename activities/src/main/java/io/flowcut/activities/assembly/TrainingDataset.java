@@ -6,11 +6,12 @@ import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.objects.Segment;
@@ -46,10 +47,9 @@ import java.util.stream.Collectors;
  * Writes selections as a dataset: train.json and val.json (YouTube-VIS, a segment each "video"), videos.jsonl (the
  * videos with their place and side of the split), statistics.json, dataset.json (digest, schema, configuration) and
  * README.md, its card. Segments are streamed; of each video one entry is held. Earlier files stay until all are written.
- *
- * @param labels reaches the label outputs
+ * A dataset of confirmed pseudo-labels also gets their evidence, and an image of samples.
  */
-record TrainingDataset(ArtifactStore store, FileSystem labels) {
+record TrainingDataset(Storage storage) {
     private static final String DESCRIPTION = "dataset.json";
 
     /** @throws FlowCutException of type BadInput when no segment passed the filters */
@@ -66,7 +66,10 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
         List<String> warnings = new ArrayList<>();
         for (SegmentSelection selection : request.selections()) {
             index.put(selection.segments().sha256(), readIndex(selection.index()));
-            store.copy(selection.segments(), copies.resolve(selection.segments().sha256()));
+            storage.artifacts()
+                    .copy(
+                            selection.segments(),
+                            copies.resolve(selection.segments().sha256()));
             dropped = dropped.plus(selection.dropped());
             warnings.addAll(selection.warnings());
             replacedVideos(Location.of(selection.labels())).ifPresent(warnings::add);
@@ -81,14 +84,18 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
         VideoSegments segments = new VideoSegments(copies, request.config());
         Side train = new Side("train", videos, request);
         Side val = new Side("val", videos, request);
-        if (val.videos.isEmpty() && request.config().valShare() > 0) {
+        if (val.videos.isEmpty()
+                && !request.config().confirm()
+                && request.config().valShare() > 0) {
             warnings.add("only one video: nothing is kept for validation");
         }
-        Reviews reviews = new Reviews(labels, request.selections());
+        Reviews reviews = new Reviews(storage.files(), request.selections());
+        EvidenceWriter evidence = new EvidenceWriter();
         output.tidy("");
         MessageDigest content = Sha256.begin();
         try (FileSystem.Draft trainFile = output.stage("train.json");
                 FileSystem.Draft valFile = output.stage("val.json");
+                FileSystem.Draft evidenceFile = output.stage(VideoEvidence.FILE);
                 FileSystem.Draft list = output.stage("videos.jsonl")) {
             dropped = dropped.plus(
                     train.writeSegments(segments, new DigestOutputStream(trainFile.stream(), content), progress));
@@ -98,9 +105,18 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
                 train.writeVideos(reviews, out);
                 val.writeVideos(reviews, out);
             }
+            evidence.write(videos, segments, new DigestOutputStream(evidenceFile.stream(), content), progress);
             // It goes first and comes last: what lies beside it belongs to it.
             output.delete(DESCRIPTION);
             List.of(trainFile, valFile, list).forEach(FileSystem.Draft::commit);
+            if (evidence.isEmpty()) {
+                output.delete(VideoEvidence.FILE);
+                output.delete(OutputNames.PSEUDO_LABELS);
+            } else {
+                evidenceFile.commit();
+                output.write(OutputNames.PSEUDO_LABELS, evidence.sheet().png(storage));
+                warnings.addAll(evidence.sheet().warnings());
+            }
         } catch (IOException e) {
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + e.getMessage(), e);
         }
@@ -108,7 +124,14 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
         output.write(
                 "statistics.json", Json.readable(ImmutableMap.of("train", train.statistics, "val", val.statistics)));
         DatasetCard card = new DatasetCard(
-                request, digest, train.statistics, val.statistics, methods(videos), reviews, dropped.objects());
+                request,
+                digest,
+                train.statistics,
+                val.statistics,
+                methods(videos),
+                reviews,
+                dropped.objects(),
+                evidence);
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
         output.write(DESCRIPTION, Json.readable(card.description()));
         List<String> read = request.selections().stream()
@@ -120,6 +143,7 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
 
     /** The assembly reads no frame, so without this warning only the training would notice them. */
     private Optional<String> replacedVideos(Location folder) {
+        FileSystem labels = storage.files();
         // An annotated dataset may be a single file.
         Optional<LabelRun> run = labels.isFolder(folder) ? LabelRun.find(labels, folder) : Optional.empty();
         if (run.isEmpty()) {
@@ -140,8 +164,9 @@ record TrainingDataset(ArtifactStore store, FileSystem labels) {
     }
 
     private List<IndexedVideo> readIndex(ArtifactRef ref) {
-        try (MappingIterator<IndexedVideo> videos =
-                Json.COMPACT.readerFor(IndexedVideo.class).readValues(store.open(ref))) {
+        try (MappingIterator<IndexedVideo> videos = Json.COMPACT
+                .readerFor(IndexedVideo.class)
+                .readValues(storage.artifacts().open(ref))) {
             return videos.readAll();
         } catch (IOException e) {
             throw FlowCutException.storage(ref.uri(), "not an index of segments: " + e.getMessage(), e);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -75,6 +76,21 @@ record VideoSegments(Path folder, AssemblyConfig config) {
         });
         LeftOut objects = new LeftOut(0, 0, 0, 0, 0, offered.objects() - taken.objects());
         return duplicates.plus(new Dropped(0, 0, 0, 0, 0, 0, offered.segments() - taken.segments(), 0, objects));
+    }
+
+    /** That of each source of a video whose labels were sorted. */
+    List<VideoEvidence> evidence(DatasetVideo video) throws IOException {
+        List<VideoEvidence> all = new ArrayList<>();
+        for (Source source : video.sources()) {
+            Long offset = source.video().evidence();
+            if (offset != null) {
+                try (FileChannel channel = FileChannel.open(folder.resolve(source.segments()))) {
+                    all.add(Json.COMPACT.readValue(
+                            Channels.newInputStream(channel.position(offset)), VideoEvidence.class));
+                }
+            }
+        }
+        return all;
     }
 
     /** Says of one chosen segment after the other whether it is taken. Those with true objects come first where not all are. */

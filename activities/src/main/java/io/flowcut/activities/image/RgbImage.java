@@ -32,6 +32,19 @@ public record RgbImage(int width, int height, byte[] pixels) {
                 : new RgbImage(newWidth, newHeight, PlaneFilter.pixels(this, newWidth, newHeight));
     }
 
+    /** The same with left and right exchanged. */
+    public RgbImage mirrored() {
+        byte[] turned = new byte[pixels.length];
+        for (int row = 0; row < pixels.length; row += 3 * width) {
+            for (int from = row, to = row + 3 * (width - 1); to >= row; from += 3, to -= 3) {
+                turned[to] = pixels[from];
+                turned[to + 1] = pixels[from + 1];
+                turned[to + 2] = pixels[from + 2];
+            }
+        }
+        return new RgbImage(width, height, turned);
+    }
+
     /** A copy to draw in. */
     public BufferedImage buffered() {
         BufferedImage copy = new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB);

@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -357,6 +359,19 @@ public final class Rle {
         });
         runs.add(false, newWidth * newHeight - runs.pixels);
         return new Rle(newWidth, newHeight, runs.toArray());
+    }
+
+    /** The same with left and right exchanged. */
+    public Rle mirrored() {
+        SortedMap<Integer, Integer> lengths = new TreeMap<>();
+        forEachColumnRun((x, top, length) -> lengths.put((width - 1 - x) * height + top, length));
+        RunBuilder runs = new RunBuilder(compressed.length());
+        lengths.forEach((start, length) -> {
+            runs.add(false, start - runs.pixels);
+            runs.add(true, length);
+        });
+        runs.add(false, width * height - runs.pixels);
+        return new Rle(width, height, runs.toArray());
     }
 
     public long area() {

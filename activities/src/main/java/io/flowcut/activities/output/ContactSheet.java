@@ -62,6 +62,13 @@ public final class ContactSheet {
         cells.add(cell);
     }
 
+    /** Leaves the rest of a row empty. */
+    public void endRow() {
+        while (cells.size() % mostColumns != 0) {
+            cells.add(new BufferedImage(1, 1, BufferedImage.TYPE_INT_ARGB));
+        }
+    }
+
     public byte[] png() {
         int columns = Math.max(1, Math.min(mostColumns, cells.size()));
         int rows = Math.max(1, (cells.size() + columns - 1) / columns);

@@ -74,8 +74,8 @@ public record TrainingActivitiesImpl(
         Validation found = withModel(
                 request.model(), model -> backend.validate(model, request.data().uri(), request.config(), alive));
         long now = System.currentTimeMillis();
-        Validation timed =
-                new Validation(request.step(), now, found.ap50(), found.ap(), found.segments(), found.samples());
+        Validation timed = new Validation(
+                request.step(), now, found.ap50(), found.ap(), found.segments(), found.samples(), found.score());
         store.link(key, store.put(METRICS, Json.bytes(timed)));
         return timed;
     }

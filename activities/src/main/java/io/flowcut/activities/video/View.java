@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.BinaryMask;
@@ -39,6 +40,7 @@ public final class View {
      * @param width of the whole frame, as the height
      * @param region what is cropped from it
      * @param ignored the pixels of the region that the user left out; null where there are none
+     * @param mirrored whether the view shows the region with left and right exchanged; {@code ignored} and the overlays lie as in the video
      */
     public record Layout(
             int[] starts,
@@ -47,7 +49,20 @@ public final class View {
             int height,
             Box region,
             @Nullable Rle ignored,
-            List<Overlay> overlays) {
+            List<Overlay> overlays,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean mirrored) {
+
+        /** One that is not mirrored. */
+        public Layout(
+                int[] starts,
+                LabelledFrames labelled,
+                int width,
+                int height,
+                Box region,
+                @Nullable Rle ignored,
+                List<Overlay> overlays) {
+            this(starts, labelled, width, height, region, ignored, overlays, /* mirrored= */ false);
+        }
 
         /** All frames and pixels, in spans that begin at these frames. */
         static Layout whole(int[] starts, int frames, int width, int height) {
@@ -56,7 +71,11 @@ public final class View {
         }
 
         public Layout with(int[] otherStarts, List<Overlay> otherOverlays) {
-            return new Layout(otherStarts, labelled, width, height, region, ignored, otherOverlays);
+            return new Layout(otherStarts, labelled, width, height, region, ignored, otherOverlays, mirrored);
+        }
+
+        public Layout inMirror() {
+            return new Layout(starts, labelled, width, height, region, ignored, overlays, /* mirrored= */ true);
         }
 
         public boolean hasAllPixels() {
@@ -161,6 +180,7 @@ public final class View {
     public FrameObjects visible(FrameObjects frame) {
         List<FrameObject> objects = new ArrayList<>(frame.objects());
         hidden(frame.frame())
+                .map(this::turned)
                 .ifPresent(pixels -> objects.removeIf(one -> one.mask().liesMostlyIn(pixels)));
         return new FrameObjects(frame.frame(), frame.width(), frame.height(), objects, frame.partial());
     }
@@ -184,9 +204,15 @@ public final class View {
 
     /** A mask in a frame of the view as one in the whole frame. It has no hidden pixels. */
     public Rle inWhole(Rle mask, int frame) {
+        Rle inRegion = turned(mask);
         return layout.hasAllPixels()
-                ? mask
-                : placed(hidden(frame).map(mask::without).orElse(mask));
+                ? inRegion
+                : placed(hidden(frame).map(inRegion::without).orElse(inRegion));
+    }
+
+    /** From the view to its region of the video, or back. */
+    private Rle turned(Rle mask) {
+        return layout.mirrored() ? mask.mirrored() : mask;
     }
 
     private Rle placed(Rle mask) {
@@ -232,8 +258,9 @@ public final class View {
     /** A mask of the whole frame as one of the view. */
     public Rle inView(Rle mask) {
         Box region = layout.region();
-        return region.area() == (long) layout.width() * layout.height()
-                ? mask
-                : Rle.encode(mask.decode().cut(region));
+        return turned(
+                region.area() == (long) layout.width() * layout.height()
+                        ? mask
+                        : Rle.encode(mask.decode().cut(region)));
     }
 }

@@ -31,6 +31,11 @@ public final class ViewFrames implements FrameSource {
 
     @Override
     public RgbImage read(int index) {
+        RgbImage image = region(index);
+        return view.layout().mirrored() ? image.mirrored() : image;
+    }
+
+    private RgbImage region(int index) {
         RgbImage image = cropped(whole.read(view.place(index)));
         Optional<Rle> hidden = view.hidden(index);
         if (hidden.isEmpty()) {

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.objects.Rle;
@@ -60,7 +59,7 @@ class AssemblyTest {
             selections.add(select(one, config));
         }
         Path target = folder.resolve(out);
-        return new TrainingDataset(new FileArtifactStore(folder.resolve("store")), DiskFiles.FAST)
+        return new TrainingDataset(new LocalStorage(new FileArtifactStore(folder.resolve("store"))))
                 .write(
                         new WriteRequest(
                                 "set", selections, config, target.toUri().toString()),

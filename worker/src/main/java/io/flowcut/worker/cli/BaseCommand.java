@@ -92,7 +92,11 @@ abstract class BaseCommand implements Callable<Integer> {
      */
     final FlowCutConfig loadWithModel(
             ConfigOptions options, List<String> settings, Function<StorageConfig, StorageOptions> store) {
-        FlowCutConfig given = options.load(environment(), settings);
+        return withModel(options.load(environment(), settings), store);
+    }
+
+    /** The same for a configuration that is loaded already. */
+    final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
         FlowCutConfig fetched = registry.resolve(given, model -> {
             terminal().say("model: " + model.uri());

@@ -64,6 +64,12 @@ final class DatasetCommand extends BaseCommand {
                 description = "Name of the dataset; default: that of the folder.")
         private String name;
 
+        @Option(
+                names = "--confirm",
+                description =
+                        "Teach only the pseudo-labels that evidence confirms, as self-train does. Refuted ones become negatives, and doubtful ones are ignored.")
+        private boolean confirm;
+
         @Mixin
         private ConfigOptions config;
 
@@ -76,7 +82,7 @@ final class DatasetCommand extends BaseCommand {
         @Override
         void execute() throws InterruptedException {
             Instant started = Instant.now();
-            FlowCutConfig settings = config.load(environment());
+            FlowCutConfig settings = config.load(environment(), confirm ? List.of("assembly.confirm=true") : List.of());
             for (String source : labels) {
                 if (LabelRun.mayBeIn(source)) {
                     PendingCorrections.finish(() -> settings, source, this::note);

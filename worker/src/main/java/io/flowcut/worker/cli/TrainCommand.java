@@ -111,6 +111,7 @@ final class TrainCommand extends BaseCommand {
         result.bestRound().model().validation().ifPresent(metrics -> {
             json.put("ap50", metrics.ap50());
             json.put("ap", metrics.ap());
+            metrics.score().ifPresent(score -> json.put("score", score));
         });
         json.put("rounds", result.rounds().size());
         json.put("model", result.modelUri());
@@ -123,7 +124,10 @@ final class TrainCommand extends BaseCommand {
         String metrics = round.model()
                 .validation()
                 .map(best -> String.format(Locale.ROOT, "AP50 %.1f, AP %.1f", 100 * best.ap50(), 100 * best.ap())
-                        + " on " + best.segments() + " validation segments")
+                        + (best.segments() > 0 ? " on " + best.segments() + " validation segments" : "")
+                        + best.score()
+                                .map(score -> String.format(Locale.ROOT, ", score %.2f on held-back tracks", score))
+                                .orElse(""))
                 .orElse("not validated");
         return "round " + round.round() + ": " + round.steps() + " steps" + (round.early() ? " (ended early)" : "")
                 + ", model of step " + round.model().step() + ": " + metrics

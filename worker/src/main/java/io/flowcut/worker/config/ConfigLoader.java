@@ -79,7 +79,13 @@ public final class ConfigLoader {
      * @param parts of the configuration that a request decides; what belongs to workers is refused
      */
     public static FlowCutConfig ofRequest(Map<String, Object> settings, Record... parts) {
+        return ofRequest(Map.of(), settings, parts);
+    }
+
+    /** @param base settings by key that take the place of the defaults */
+    public static FlowCutConfig ofRequest(Map<String, Object> base, Map<String, Object> settings, Record... parts) {
         Map<String, Object> given = flatten("settings", "", Json.COMPACT.valueToTree(settings));
+        base.forEach(given::putIfAbsent);
         Set<String> allowed = ConfigSchema.values(parts).keySet();
         for (String key : given.keySet()) {
             if (!allowed.contains(key)) {

@@ -251,6 +251,7 @@ public final class RunTracking {
             List<Location> folders = new ArrayList<>();
             if (files.stat(out.resolve(OutputNames.SELF_TRAINING)).isPresent()) {
                 List.of(SelfTrainStage.values()).forEach(stage -> folders.add(out.resolve(stage.folder())));
+                folders.add(out.resolve(SelfTrainStage.COPY));
             }
             folders.add(out);
             if (out.path().isEmpty()) {

@@ -1,13 +1,19 @@
 package io.flowcut.worker.experiments;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.training.experiments.OutputOutbox;
+import io.flowcut.activities.training.run.ModelPublisher;
+import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
+import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
@@ -17,13 +23,19 @@ import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.request.SelfTrainStage;
+import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.Validation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The parent run of a self-training. The stages record their runs as they always do, on workers of any release. The outbox of the parent names
@@ -71,12 +83,21 @@ public final class SelfTrainingRun {
             outbox.append(
                     key, new RunStarted(tracking.experiment(), "self-train " + stages.name(), start, params, tags));
         } else {
-            nestFinished(outbox, reached.finished().get());
+            SelfTrainStage stage = reached.finished().get();
+            nestFinished(outbox, Location.of(stages.folder(stage)));
+            if (stage == SelfTrainStage.LABEL
+                    && stages.training().config().rounds().mirroredCopy()) {
+                nestFinished(outbox, output.resolve(SelfTrainStage.COPY));
+            }
         }
         reached.changes().ifPresent(counts -> {
             Map<String, Double> metrics = RunTracking.fields(counts);
             outbox.append(key, new MetricsLogged(Evaluation.points("comparison", metrics, outbox.events(key))));
-            outbox.appendFile(key, OutputNames.COMPARISON);
+            outbox.append(key, new MetricsLogged(rounds()));
+            String samples = SelfTrainStage.ASSEMBLE.folder() + "/" + OutputNames.PSEUDO_LABELS;
+            Stream.of(OutputNames.COMPARISON, OutputNames.COMPARISON_SHEET, OutputNames.SAMPLE, samples)
+                    .filter(name -> files.isFile(output.resolve(name)))
+                    .forEach(name -> outbox.appendFile(key, name));
         });
         if (reached.state() != Stage.RUNNING) {
             // An empty cause clears that of an earlier attempt.
@@ -85,8 +106,47 @@ public final class SelfTrainingRun {
         }
     }
 
-    private void nestFinished(OutputOutbox outbox, SelfTrainStage stage) {
-        try (OutputOutbox own = new OutputOutbox(files, Location.of(stages.folder(stage)))) {
+    /** The pseudo-labels of each kind, the model's score and the advice, with the number of the round as their step. */
+    private List<MetricPoint> rounds() {
+        // Each round of a sample has a training of its own.
+        int before = stages.training().config().rounds().sample() == 0
+                ? 0
+                : Iterables.getLast(CollectionSample.read(files, output).parts())
+                                .round()
+                        - 1;
+        ModelPublisher.Summary training =
+                ModelPublisher.Summary.read(files, Location.of(stages.folder(SelfTrainStage.TRAIN)));
+        long now = System.currentTimeMillis();
+        List<MetricPoint> points = new ArrayList<>();
+        for (RoundResult round : training.rounds()) {
+            int step = before + round.round();
+            read(Location.of(round.data().uri()).resolve("dataset.json"), "/pseudoLabels")
+                    .forEachEntry((kind, count) ->
+                            points.add(new MetricPoint("pseudoLabels/" + kind, count.asDouble(), now, step)));
+            round.model()
+                    .validation()
+                    .flatMap(Validation::score)
+                    .ifPresent(score -> points.add(new MetricPoint("check/score", score, now, step)));
+        }
+        JsonNode verdict = read(output.resolve(OutputNames.COMPARISON), "/verdict");
+        Stream.of("passed", "usePredicted", "useLabels", "useNeither")
+                .filter(verdict::has)
+                .forEach(name -> points.add(new MetricPoint(
+                        "check/" + name, verdict.path(name).asDouble(), now, (long) before + training.best())));
+        return points;
+    }
+
+    /** A part of a JSON file; missing where an earlier release wrote that. */
+    private JsonNode read(Location file, String pointer) {
+        try (InputStream in = files.open(file).orElseGet(InputStream::nullInputStream)) {
+            return Json.COMPACT.reader().at(pointer).readTree(in);
+        } catch (IOException e) {
+            throw new TrackingException(file + ": cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private void nestFinished(OutputOutbox outbox, Location folder) {
+        try (OutputOutbox own = new OutputOutbox(files, folder)) {
             own.lastRun(Map.of()).ifPresent(run -> {
                 List<TrackingEvent> events = own.events(run.key());
                 long start = last(RunStarted.class, events).orElseThrow().startMillis();

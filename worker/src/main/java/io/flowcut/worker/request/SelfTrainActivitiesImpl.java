@@ -5,8 +5,11 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.training.sampling.CollectionSample;
+import io.flowcut.activities.training.sampling.CollectionSampler;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.JobOutput;
@@ -34,6 +37,7 @@ import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.video.VideoSource;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +49,9 @@ import java.util.stream.Stream;
 record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTrainActivities {
     /** The same for every run, so that the next one clears what a killed one has staged. */
     private static final String STAGING = "self-training";
+
+    /** The copy keeps the tracks that the labels drop, since these become the refuted and the doubtful pseudo-labels. */
+    private static final double LOWEST_SCORE = 0.1;
 
     /** A request that was read; {@code job} is the id by which its output folder is known as its own. */
     private record Asked(SelfTrainRequest request, PipelineConfig pipeline, Location output, String name, String job) {
@@ -68,11 +75,11 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     }
 
     private Stages open(SelfTrainRequest request, StepProgress progress) {
-        FlowCutConfig config = ConfigLoader.ofRequest(
-                request.settings(), PipelineConfig.DEFAULT, AssemblyConfig.DEFAULT, TrainingConfig.DEFAULT);
-        config.training().checkSizes();
+        FlowCutConfig config = SelfTrainSettings.load(defaults -> load(defaults, request));
+        SelfTrainSettings.check(config);
         RegisteredModels.checkName("registerAs", request.registerAs());
-        Map<String, Object> settings = ConfigLoader.asRequest(config);
+        // Without the defaults of a self-training, so that a request keeps its id from release to release.
+        Map<String, Object> settings = ConfigLoader.asRequest(load(Map.of(), request));
         JobOutput output = RequestActivitiesImpl.place(request.output());
         String name = request.name().orElseGet(output::name);
         String job = WorkflowIds.selfTraining(name, request.inputs(), output.uri(), settings);
@@ -85,19 +92,33 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         files().write(root.resolve(OutputNames.SELF_TRAINING), out -> out.write(job.getBytes(StandardCharsets.UTF_8)));
         String dataset = uri(root.resolve(SelfTrainStage.ASSEMBLE.folder()));
         Map<String, Object> filters = assembly(config, first.request().videos());
+        if (config.training().rounds().mirroredCopy()) {
+            filters.put("assembly.copy", uri(root.resolve(SelfTrainStage.COPY)));
+        }
         AssembleRequest assembly = new AssembleRequest(List.of(first.output()), dataset, filters, Optional.of(name));
         String model = uri(root.resolve(SelfTrainStage.TRAIN.folder()));
         boolean attributes = first.request().searchAttributes();
         TrainingRequest training = new TrainingRequest(
                 name, dataset, model, config.training(), request.registerAs(), attributes, Optional.empty());
         PipelineConfig prediction = prediction(layout.inherited(), root);
+
         return new Stages(name, uri(root), job, settings, first, assembly, training, prediction, layout.learning());
+    }
+
+    private static FlowCutConfig load(Map<String, Object> defaults, SelfTrainRequest request) {
+        return ConfigLoader.ofRequest(
+                defaults, request.settings(), PipelineConfig.DEFAULT, AssemblyConfig.DEFAULT, TrainingConfig.DEFAULT);
     }
 
     /** Each stage has a folder in the output folder. */
     private Layout ofSelfTraining(Asked asked, StepProgress progress) {
         Location root = asked.output();
-        requireFree(asked, root, Stream.of(SelfTrainStage.values()).map(SelfTrainStage::folder));
+        requireFree(
+                asked,
+                root,
+                Stream.concat(
+                        Stream.of(SelfTrainStage.values()).map(SelfTrainStage::folder),
+                        Stream.of(SelfTrainStage.COPY)));
         OpenedLabels first =
                 requests.open(asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder())), STAGING, progress);
         return new Layout(root, first, asked.pipeline(), Optional.empty());
@@ -149,12 +170,12 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         }
     }
 
-    /** The model is to label these very videos, so it sees all of them where there are few. Only further rounds need a validation. */
+    /** The model is to label these very videos, so it sees all of them where there are few. Only further rounds need a validation, unless tracks are held back. */
     private static Map<String, Object> assembly(FlowCutConfig config, int videos) {
         Map<String, Object> settings = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config.assembly()));
         boolean few = videos * AssemblyConfig.DEFAULT.valShare() < 1
                 || config.pipeline().prompts().learn();
-        if (few && config.training().rounds().count() <= RoundsConfig.DEFAULT.count()) {
+        if (few && !config.assembly().confirm() && config.training().rounds().count() <= RoundsConfig.DEFAULT.count()) {
             settings.putIfAbsent("assembly.valShare", 0);
         }
         return settings;
@@ -177,19 +198,65 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     }
 
     @Override
+    public OpenedLabels openSample(Stages stages, int round, List<String> unlike) {
+        return ActivityBoundary.call(progress -> {
+            Location root = Location.of(stages.output());
+            DatasetRequest all = stages.labels().request();
+            RequestedLabels labels = labelsInto(stages.folder(SelfTrainStage.LABEL), stages.name(), stages, progress);
+            List<VideoSource> videos = labels.videosOf(all);
+            // An earlier attempt may have written the parts of this round already.
+            List<CollectionSample.Part> earlier = round == 1
+                    ? List.of()
+                    : CollectionSample.read(files(), root).parts().stream()
+                            .filter(part -> part.round() < round)
+                            .toList();
+            int count = stages.training().config().rounds().sample();
+            CollectionSample sample =
+                    new CollectionSampler(requests.storage(), videos, count, progress).process(earlier, round, unlike);
+            sample.write(files(), root);
+            return requests.cleared(labels.openFound(sample.sources(videos), all.config()));
+        });
+    }
+
+    @Override
+    public OpenedLabels openCopy(Stages stages, OpenedLabels first) {
+        return ActivityBoundary.call(progress -> {
+            String folder = uri(Location.of(stages.output()).resolve(SelfTrainStage.COPY));
+            RequestedLabels labels = labelsInto(folder, stages.name() + "-" + SelfTrainStage.COPY, stages, progress);
+            List<VideoSource> videos = labels.videosOf(first.request());
+            // Prompts are drawn on the video as it is, and need no second opinion.
+            videos.replaceAll(video -> video.prompts().isPresent()
+                    ? video
+                    : video.with(video.settings().inMirror()));
+            FlowCutConfig config = FlowCutConfig.DEFAULT.with(first.request().config());
+            // Counted individuals would take weak tracks in.
+            if (config.pipeline().fixed().count() == 0
+                    && config.pipeline().matching().minTrackScore() > LOWEST_SCORE) {
+                config = config.with("matching.minTrackScore", LOWEST_SCORE);
+            }
+            return requests.cleared(labels.openFound(videos, config.pipeline()));
+        });
+    }
+
+    @Override
     public OpenedLabels openPrediction(Stages stages) {
         return ActivityBoundary.call(progress -> {
-            OpenedLabels first = stages.labels();
-            Optional<String> name =
-                    Optional.of(stages.name() + (stages.learning().isPresent() ? "" : "-predicted"));
-            String folder = stages.folder(SelfTrainStage.PREDICT);
-            LabelRequest asked = new LabelRequest(List.of(first.output()), folder, Map.of(), name, /* replace= */ true);
-            DatasetRequest videos = stages.learning().orElse(first).request();
-            Preparation preparation =
-                    new Preparation(requests.storage(), videos.searchAttributes(), progress, note -> {});
-            return requests.cleared(
-                    new RequestedLabels(asked, STAGING, preparation).openAgain(videos, stages.prediction()));
+            String name = stages.name() + (stages.learning().isPresent() ? "" : "-predicted");
+            DatasetRequest videos = stages.learning().orElse(stages.labels()).request();
+            return requests.cleared(labelsInto(stages.folder(SelfTrainStage.PREDICT), name, stages, progress)
+                    .openAgain(videos, stages.prediction()));
         });
+    }
+
+    /** Further labels of videos that were found already. */
+    private RequestedLabels labelsInto(String folder, String name, Stages stages, StepProgress progress) {
+        OpenedLabels first = stages.labels();
+        LabelRequest asked =
+                new LabelRequest(List.of(first.output()), folder, Map.of(), Optional.of(name), /* replace= */ true);
+        return new RequestedLabels(
+                asked,
+                STAGING,
+                new Preparation(requests.storage(), first.request().searchAttributes(), progress, note -> {}));
     }
 
     @Override

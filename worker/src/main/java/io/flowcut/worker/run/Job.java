@@ -192,7 +192,8 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
      */
     public static StorageOptions store(StorageConfig config, String out) {
         Location folder = Location.of(out);
-        List<String> stages = List.of(SelfTrainStage.LABEL.folder(), SelfTrainStage.PREDICT.folder());
+        List<String> stages =
+                List.of(SelfTrainStage.LABEL.folder(), SelfTrainStage.PREDICT.folder(), SelfTrainStage.COPY);
         if (config.uri().isBlank() && stages.contains(folder.name())) {
             try (AnyFiles files = new AnyFiles(config.options(""))) {
                 if (files.stat(folder.resolve(OutputNames.STORE_ABOVE)).isPresent()) {

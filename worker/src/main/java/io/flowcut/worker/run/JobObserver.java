@@ -336,9 +336,11 @@ final class JobObserver {
         Progress whole = client.newWorkflowStub(SelfTrain.class, id).progress();
         Optional<WorkflowExecutionDescription> child = Stream.of(SelfTrainStage.values())
                 .filter(stage -> stage.label().equals(whole.stage()))
-                .findFirst()
-                .flatMap(stage -> describe(stage.workflowId(id)));
-        if (child.isEmpty() || child.get().getCloseTime() != null) {
+                .flatMap(stage -> Stream.of(stage.workflowId(id), SelfTrainStage.copyId(id)))
+                .flatMap(workflow -> describe(workflow).stream())
+                .filter(workflow -> workflow.getCloseTime() == null)
+                .findFirst();
+        if (child.isEmpty()) {
             return status(whole.state(), whole.stage(), "");
         }
         JobStatus part = new JobObserver(client, child.get(), price).status(/* ask= */ true);

@@ -44,8 +44,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
 
     /** Says what a model is to label: the videos of other labels, with their ids, ranges and regions, and without their prompts unless it has learned from these. */
     public OpenedLabels openAgain(DatasetRequest first, PipelineConfig pipeline) {
-        List<VideoSource> videos = new ArrayList<>();
-        Preparation.forEachVideo(preparation.storage(), first, videos::add);
+        List<VideoSource> videos = videosOf(first);
         if (!pipeline.prompts().learn()) {
             videos.replaceAll(video ->
                     new VideoSource(video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty()));
@@ -53,7 +52,14 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         return openFound(videos, pipeline);
     }
 
-    OpenedLabels openFound(List<VideoSource> videos, PipelineConfig pipeline) {
+    /** A list of its own. */
+    public List<VideoSource> videosOf(DatasetRequest request) {
+        List<VideoSource> videos = new ArrayList<>();
+        Preparation.forEachVideo(preparation.storage(), request, videos::add);
+        return videos;
+    }
+
+    public OpenedLabels openFound(List<VideoSource> videos, PipelineConfig pipeline) {
         return open(pipeline, (job, staging) -> preparation.request(job.name(), videos, pipeline, staging));
     }
 

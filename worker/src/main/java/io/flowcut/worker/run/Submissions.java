@@ -1,15 +1,17 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -53,8 +55,11 @@ public final class Submissions {
             List<String> uris = labels.stream()
                     .map(given -> uri(given, Files::exists, missing))
                     .toList();
-            AssemblyRequest request =
-                    new AssemblyRequest(name, uris, job.config().assembly(), job.output());
+            AssemblyConfig config = job.config().assembly();
+            if (!config.copy().isEmpty()) {
+                config = Settings.with(config, Map.of("copy", uri(config.copy(), Files::isDirectory, missing)));
+            }
+            AssemblyRequest request = new AssemblyRequest(name, uris, config, job.output());
             String id = WorkflowIds.assembly(request);
             WorkflowOptions shown =
                     shown(id, "Assemble the training dataset", name, output(job.output()), Map.of("dataset", name));
@@ -109,7 +114,7 @@ public final class Submissions {
 
     /** The settings of a request, which names places as every worker finds them. */
     private static Map<String, Object> forAllWorkers(FlowCutConfig config) {
-        Map<String, Object> settings = ConfigLoader.asRequest(config);
+        Map<String, Object> settings = SelfTrainSettings.asRequest(config);
         for (String key : List.of("footage.region", "footage.ignore")) {
             settings.computeIfPresent(
                     key,
@@ -117,7 +122,7 @@ public final class Submissions {
                             .map(shape -> FootageConfig.isRectangle(shape) ? shape : absolute(shape))
                             .collect(Collectors.joining(";")));
         }
-        for (String key : List.of("classes.examples", "prompts.path")) {
+        for (String key : List.of("classes.examples", "prompts.path", "assembly.copy")) {
             settings.computeIfPresent(key, (any, path) -> absolute(path.toString()));
         }
         config.pipeline().classes().file().ifPresent(file -> settings.put("classes.names", absolute(file)));

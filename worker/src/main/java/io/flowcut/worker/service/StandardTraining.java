@@ -18,6 +18,7 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.activities.training.input.LabelledVideos;
+import io.flowcut.activities.training.rounds.HeldBackValidation;
 import io.flowcut.activities.training.rounds.LabelSelector;
 import io.flowcut.activities.training.rounds.NextLabels;
 import io.flowcut.activities.training.rounds.NextLabels.RoundDataset;
@@ -92,10 +93,22 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
                 AssembledDataset data = AssembledDataset.open(dataset, storage)) {
             ValidationSamples samples =
                     new ValidationSamples(new LabelledVideos(storage), PredictionConfig.DEFAULT.minScore());
-            Validation metrics = new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
-                    .process(loaded.model(), VALIDATION_SCORE, samples, alive);
+            Optional<Validation> heldBack = data.heldBackWindows() == 0
+                    ? Optional.empty()
+                    : Optional.of(new HeldBackValidation(data, predictor(model, runtime), storage)
+                            .process(samples, frames -> alive.run()));
+            Validation metrics = heldBack.filter(any -> !data.hasValidationVideos())
+                    .orElseGet(() -> new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
+                            .process(loaded.model(), VALIDATION_SCORE, samples, alive));
             ArtifactRef sheet = storage.artifacts().put("image/png", samples.png());
-            return new Validation(0, 0, metrics.ap50(), metrics.ap(), metrics.segments(), Optional.of(sheet));
+            return new Validation(
+                    0,
+                    0,
+                    metrics.ap50(),
+                    metrics.ap(),
+                    metrics.segments(),
+                    Optional.of(sheet),
+                    heldBack.flatMap(Validation::score));
         }
     }
 
@@ -104,11 +117,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
             Path model, TrainingData dataset, TrainingConfig config, String output, Runnable alive) {
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
-            PredictionConfig defaults = PredictionConfig.DEFAULT;
-            PredictionConfig prediction = new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore());
-            VideoPredictor predictor =
-                    new VideoPredictor(host, networks(runtime), new VideoProber(storage), prediction);
-            LabelSelector selector = new LabelSelector(predictor, storage, config.rounds());
+            LabelSelector selector = new LabelSelector(predictor(model, runtime), storage, config.rounds());
             RoundDataset written =
                     new NextLabels(storage).write(data, selector, new OutputFolder(storage.files(), output), alive);
             if (!written.written()) {
@@ -120,6 +129,12 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
             return new TrainingData(
                     output, written.digest(), dataset.name(), written.segments(), validated, validation);
         }
+    }
+
+    private VideoPredictor predictor(Path model, ModelRuntime runtime) {
+        PredictionConfig defaults = PredictionConfig.DEFAULT;
+        PredictionConfig prediction = new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore());
+        return new VideoPredictor(host, networks(runtime), new VideoProber(storage), prediction);
     }
 
     /** The worker's networks, but trained models run on the device of the training. */

@@ -89,6 +89,7 @@ class SelfTrainingTest {
                     "--count=2",
                     "--json",
                     "--set=training.steps=20",
+                    "--set=rounds.minScore=0.99",
                     "--set=training.batch=2",
                     "--set=network.height=96",
                     "--set=network.width=128");
@@ -118,11 +119,21 @@ class SelfTrainingTest {
             assertThat(Json.COMPACT.treeToValue(compared.get("counts"), Comparison.Counts.class))
                     .isEqualTo(total);
 
+            assertThat(compared.at("/advice/use").asText()).isEqualTo("labels");
+            assertThat(printed).contains("labels     clip: they have a person's work", "the model fails its check");
+            assertThat(s3.keys("loop/mirrored/masks/")).hasSize(8);
+            assertThat(s3.file("loop/dataset/pseudo-labels.png")).isNotEmptyFile();
             assertChanged("labels", "dropped", compared);
             assertChanged("predicted", "added", compared);
 
             succeed(Map.of(Tracking.URI_VARIABLE, mlflow.uri()), "tracking", "push", OUT);
             assertNested(mlflow.runs("flowcut"), total);
+            JsonNode registered = mlflow.get("/api/2.0/mlflow/registered-models/get?name=flowcut")
+                    .get("registered_model");
+            assertThat(registered.get("latest_versions")).hasSize(1);
+            assertThat(registered.path("aliases"))
+                    .as("a model that fails its check is no champion")
+                    .isEmpty();
         }
     }
 
@@ -148,10 +159,13 @@ class SelfTrainingTest {
                 .orElseThrow();
         assertThat(runs.findValuesAsText("status")).containsOnly("FINISHED");
         assertThat(value(parent, "metrics", "comparison/keptMasks").asLong()).isEqualTo(total.keptMasks());
+        assertThat(value(parent, "metrics", "pseudoLabels/confirmed").asLong()).isPositive();
+        assertThat(value(parent, "metrics", "check/useLabels").asLong()).isOne();
         assertThat(runs.valueStream()
                         .filter(run -> value(run, "tags", "mlflow.parentRunId").equals(parent.at("/info/run_id")))
                         .map(run -> value(run, "tags", "mlflow.source.name").asText()))
-                .containsExactly("flowcut label", "flowcut assemble", "flowcut train", "flowcut label");
+                .containsExactly(
+                        "flowcut label", "flowcut label", "flowcut assemble", "flowcut train", "flowcut label");
     }
 
     private static JsonNode value(JsonNode run, String kind, String key) {

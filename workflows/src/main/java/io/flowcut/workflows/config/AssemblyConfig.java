@@ -37,11 +37,35 @@ public record AssemblyConfig(
         @Setting(
                 "words that decide how annotated datasets are read, such as no-crowds (docs/prompts.md); empty = what the files show")
         @Added
-        String format)
+        String format,
+
+        @Setting(
+                "whether only the pseudo-labels that evidence confirms are taught, with refuted ones as negatives and doubtful ones ignored; the default of self-train is true")
+        @Added
+        boolean confirm,
+
+        @Setting(
+                "with assembly.confirm: the output folder of a second labelling of the same videos, which has to agree; self-train makes one of mirrored copies")
+        @Added
+        String copy)
         implements Strict {
     public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "");
 
     public AssemblyConfig {
         format = format == null ? "" : format;
+        copy = copy == null ? "" : copy;
+    }
+
+    /** For a dataset of all pseudo-labels. */
+    public AssemblyConfig(
+            int maxGap,
+            double minIou,
+            double minScore,
+            double minArea,
+            int maxSegments,
+            double valShare,
+            int seed,
+            String format) {
+        this(maxGap, minIou, minScore, minArea, maxSegments, valShare, seed, format, /* confirm= */ false, "");
     }
 }

@@ -12,7 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which frames and which pixels of a video are labelled. A manifest may set the same for each video. */
+/**
+ * Which frames and which pixels of a video are labelled. A manifest may set the same for each video.
+ *
+ * @param mirrored whether objects are looked for in mirrored frames, which gives self-training a second opinion. Their masks are mirrored back
+ */
 @Section("footage")
 public record FootageConfig(
         @Setting(
@@ -65,7 +69,9 @@ public record FootageConfig(
                 min = 0,
                 max = 100_000)
         @Added
-        int slice)
+        int slice,
+
+        @Added boolean mirrored)
         implements Strict {
 
     private static final Pattern TIME = Pattern.compile("|\\d{1,9}f|(\\d{1,6}:){0,2}\\d{1,9}(\\.\\d+)?s?");
@@ -97,7 +103,7 @@ public record FootageConfig(
             boolean autoStride,
             boolean toneMap,
             boolean skipIdle) {
-        this(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle, 0, 0);
+        this(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle, 0, 0, false);
     }
 
     /** With a point for a decimal comma, which is how workers of every release understand it. */
@@ -212,6 +218,10 @@ public record FootageConfig(
     /** The same for a channel and a slice of a stack. */
     public FootageConfig inPlane(int otherChannel, int otherSlice) {
         return Settings.with(this, Map.of("channel", otherChannel, "slice", otherSlice));
+    }
+
+    public FootageConfig inMirror() {
+        return Settings.with(this, Map.of("mirrored", true));
     }
 
     public FootageConfig withoutToneMap() {

@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /**
@@ -21,7 +22,33 @@ public record RoundsConfig(
         @Setting(value = "confidence that a predicted track must reach to become a pseudo-label", min = 0, max = 1)
         double minConfidence,
 
-        double minAgreement)
+        double minAgreement,
+
+        @Setting(
+                value =
+                        "score on held-back confirmed tracks below which a model fails its check; the default of self-train is 0.55",
+                min = 0,
+                max = 1)
+        @Added
+        double minScore,
+
+        @Setting(
+                "for self-train: whether a mirrored copy of each video is labelled too, and has to agree with a confirmed pseudo-label; its default there is true")
+        @Added
+        boolean mirroredCopy,
+
+        @Setting(
+                value =
+                        "for self-train: the number of parts of the videos that each round labels; 0 = all videos are labelled",
+                min = 0,
+                max = 10_000)
+        @Added
+        int sample)
         implements Strict {
     public static final RoundsConfig DEFAULT = new RoundsConfig(1, 0.5, 0.3);
+
+    /** Without a check and without a sample. */
+    public RoundsConfig(int count, double minConfidence, double minAgreement) {
+        this(count, minConfidence, minAgreement, 0, /* mirroredCopy= */ false, 0);
+    }
 }

@@ -64,7 +64,8 @@ public record TrainingLoopConfig(
         int validationSteps,
 
         @Setting(
-                value = "validations without a better AP50 after which a round stops early; 0 = never",
+                value =
+                        "validations without a better AP50, or with an unchanged score on held-back tracks, after which a round stops early; 0 = never",
                 min = 0,
                 max = 1000)
         int patience,

@@ -11,6 +11,7 @@ import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -75,6 +76,17 @@ public interface SelfTrainActivities {
 
     /** The training of a model that learns from a few frames. Where these have changed since an earlier model learned, it starts from that. */
     TrainingRequest openLearning(Stages stages, AssembleResult dataset);
+
+    /**
+     * Chooses the parts of the videos that a round labels, which include those of the rounds before.
+     *
+     * @param round from 1
+     * @param unlike the videos that get a part first
+     */
+    OpenedLabels openSample(Stages stages, int round, List<String> unlike);
+
+    /** Says how the mirrored copies of some videos are labelled. */
+    OpenedLabels openCopy(Stages stages, OpenedLabels first);
 
     /** Says what the model is to label. */
     OpenedLabels openPrediction(Stages stages);

@@ -10,6 +10,7 @@ import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
+import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
@@ -17,9 +18,11 @@ import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.upgrade.NewerWorker;
 import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.CanceledFailure;
+import io.temporal.failure.ChildWorkflowFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.ChildWorkflowOptions;
@@ -27,16 +30,23 @@ import io.temporal.workflow.ChildWorkflowStub;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.SignalExternalWorkflowException;
 import io.temporal.workflow.Workflow;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 
-/** Runs the stages of a self-training as child workflows, and compares the labels of the last one with those of the first. */
+/**
+ * Runs the stages of a self-training as child workflows, and compares the labels of the last one with those of the first. Where only a sample is
+ * labelled, all stages are repeated for each round; otherwise the rounds are those of the training.
+ */
 public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkflows.SelfTrain {
     private static final Logger LOG = Workflow.getLogger(SelfTrainImpl.class);
     private static final int STAGES = SelfTrainStage.values().length;
+
+    /** Between two attempts at the assembly. All pauses together take about a day. */
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(5);
 
     private final ActivityStubs<SelfTrainActivities> activities =
             RequestWorkflows.activities(SelfTrainActivities.class);
@@ -68,12 +78,44 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
     }
 
     private SelfTrainResult run(Object request, Stages stages) {
-        LabelResult labels = child(stages, SelfTrainStage.LABEL, LabelResult.class, request, stages.labels());
-        AssembleResult dataset = child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
+        RoundsConfig rounds = stages.training().config().rounds();
+        if (rounds.sample() == 0) {
+            return finish(stages, round(request, stages, stages.labels(), stages.training()));
+        }
+        List<String> unlike = List.of();
+        for (int round = 1; ; round++) {
+            enter("sample");
+            done = 0;
+            OpenedLabels sample =
+                    activities.to("Choose the sample of round " + round).openSample(stages, round, unlike);
+            Round made = round(request, stages, sample, stages.training().inOneRound());
+            unlike = made.comparison().verdict().orElseThrow().unlike();
+            if (unlike.isEmpty() || round == rounds.count()) {
+                return finish(stages, made);
+            }
+            track(new StagesReached(
+                    stages, finished, Optional.of(made.comparison().total()), Stage.RUNNING, ""));
+        }
+    }
+
+    private record Round(
+            LabelResult labels,
+            AssembleResult dataset,
+            TrainResult training,
+            LabelResult predicted,
+            Comparison comparison) {}
+
+    private Round round(Object request, Stages stages, OpenedLabels first, TrainingRequest asked) {
+        LabelResult labels = child(stages, SelfTrainStage.LABEL, LabelResult.class, request, first);
+        if (asked.config().rounds().mirroredCopy()) {
+            OpenedLabels copy = activities.to("List the mirrored copies").openCopy(stages, first);
+            String id = SelfTrainStage.copyId(Workflow.getInfo().getWorkflowId());
+            execute(stages, SelfTrainStage.LABEL, id, LabelResult.class, request, copy);
+        }
+        AssembleResult dataset = assemble(stages);
         boolean learns = stages.learning().isPresent();
-        TrainingRequest opened = learns
-                ? activities.to("Look for the model of an earlier round").openLearning(stages, dataset)
-                : stages.training();
+        TrainingRequest opened =
+                learns ? activities.to("Look for the model of an earlier round").openLearning(stages, dataset) : asked;
         TrainResult training = child(stages, SelfTrainStage.TRAIN, TrainResult.class, request, opened);
         OpenedLabels again = activities.to("List the videos for the model").openPrediction(stages);
         LabelResult predicted = child(stages, SelfTrainStage.PREDICT, LabelResult.class, request, again);
@@ -86,21 +128,68 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
                     .to("Compare the model's labels with the first ones")
                     .compareLabels(stages);
         }
-        Optional<Comparison.Counts> changes = learns ? Optional.empty() : Optional.of(comparison.total());
+        return new Round(labels, dataset, training, predicted, comparison);
+    }
+
+    /** Its settings were checked when the job began. So a worker that does not know one of them is older, and another one is asked. */
+    private AssembleResult assemble(Stages stages) {
+        Duration pause = Duration.ofSeconds(1);
+        while (true) {
+            try {
+                return child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
+            } catch (ChildWorkflowFailure e) {
+                String cause = FailureCause.of(e).message();
+                if (!cause.startsWith("settings: unknown key")
+                        || pause.compareTo(LONGEST_PAUSE) > 0
+                        || Workflow.getVersion("assembles again", Workflow.DEFAULT_VERSION, 1) != 1) {
+                    throw e;
+                }
+                LOG.warn("the assembly {}: {}", NewerWorker.WAITS, cause);
+                Workflow.sleep(pause);
+                pause = pause.plus(pause.dividedBy(4));
+            }
+        }
+    }
+
+    private SelfTrainResult finish(Stages stages, Round last) {
+        Optional<Comparison.Counts> changes = stages.learning().isPresent()
+                ? Optional.empty()
+                : Optional.of(last.comparison().total());
         Tracked tracked = track(new StagesReached(stages, finished, changes, Stage.FINISHED, ""));
+        LabelResult labels = last.labels();
         Set<String> warnings = new LinkedHashSet<>(labels.warnings());
-        List.of(dataset.warnings(), training.warnings(), predicted.warnings()).forEach(warnings::addAll);
+        List.of(
+                        last.dataset().warnings(),
+                        last.training().warnings(),
+                        last.predicted().warnings())
+                .forEach(warnings::addAll);
         tracked.trouble().ifPresent(warnings::add);
-        String state = labels.counts().skippedVideos() > 0 ? labels.state() : predicted.state();
+        String state = labels.counts().skippedVideos() > 0
+                ? labels.state()
+                : last.predicted().state();
         return new SelfTrainResult(
-                state, labels, dataset, training, predicted, comparison, tracked.runUrl(), List.copyOf(warnings));
+                state,
+                labels,
+                last.dataset(),
+                last.training(),
+                last.predicted(),
+                last.comparison(),
+                tracked.runUrl(),
+                List.copyOf(warnings));
     }
 
     private <R> R child(Stages stages, SelfTrainStage stage, Class<R> type, Object... arguments) {
+
         stage(stage.label());
         track(new StagesReached(stages, finished, Optional.empty(), Stage.RUNNING, ""));
+        R made = execute(stages, stage, stage.workflowId(Workflow.getInfo().getWorkflowId()), type, arguments);
+        finished = Optional.of(stage);
+        done++;
+        return made;
+    }
+
+    private <R> R execute(Stages stages, SelfTrainStage stage, String id, Class<R> type, Object... arguments) {
         awaitRunning();
-        String id = stage.workflowId(Workflow.getInfo().getWorkflowId());
         ChildWorkflowOptions.Builder options = ChildWorkflowOptions.newBuilder()
                 .setWorkflowId(id)
                 .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE)
@@ -112,10 +201,7 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
             child.getExecution().get();
             forwardPauses(id, result);
         }
-        R made = result.get();
-        finished = Optional.of(stage);
-        done++;
-        return made;
+        return result.get();
     }
 
     /** Returns when the child has ended, or is being cancelled with this workflow. */

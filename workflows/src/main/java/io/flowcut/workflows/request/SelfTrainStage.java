@@ -9,6 +9,9 @@ public enum SelfTrainStage {
     TRAIN("TrainModel", "training"),
     PREDICT("LabelVideos", "predicted");
 
+    /** The folder of the labels of the mirrored copies. They belong to the first stage, and have a workflow of their own. */
+    public static final String COPY = "mirrored";
+
     private final String workflowType;
     private final String folder;
 
@@ -29,6 +32,11 @@ public enum SelfTrainStage {
     /** What the query for progress calls it. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The id of the workflow that labels the mirrored copies, given that of the self-training. */
+    public static String copyId(String parent) {
+        return parent + "/" + COPY;
     }
 
     /** The id of its workflow, given that of the self-training. */

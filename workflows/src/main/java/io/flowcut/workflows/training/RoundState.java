@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param checkpoint what the next step starts from; empty at the beginning
  * @param rateScale factor of the learning rate, halved each time that the loss was not finite
  * @param setbacks how often that happened
- * @param stale validations since the best one
+ * @param stale validations in a row that brought nothing
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RoundState(
@@ -30,6 +30,11 @@ public record RoundState(
         Optional<TrainedModel> best,
         int stale,
         Optional<StepReport> report) {
+
+    /** The change of a score on held-back tracks that counts as none, and the loss that a later model may have against an earlier one. */
+    private static final double UNCHANGED = 0.005;
+
+    private static final double TOLERATED = 0.03;
 
     public static RoundState start(int round, long startedMillis) {
         return new RoundState(round, startedMillis, 0, empty(), 1, 0, empty(), empty(), 0, empty());
@@ -50,8 +55,20 @@ public record RoundState(
     /** The same with a model that was validated, or kept without metrics. */
     RoundState judged(TrainedModel model) {
         boolean better = model.betterThan(best);
-        Optional<TrainedModel> kept = better ? Optional.of(model) : best;
         int since = better ? 0 : stale + 1;
+        Optional<Double> score = model.validation().flatMap(Validation::score);
+        Optional<Double> before = last.flatMap(Validation::score);
+        if (score.isPresent() && before.isPresent()) {
+            // The score swings while the learning rate is high, and falls a little where a model outgrows its
+            // pseudo-labels.
+            better = score.get()
+                    > best.flatMap(TrainedModel::validation)
+                                    .flatMap(Validation::score)
+                                    .orElse(0.0)
+                            - TOLERATED;
+            since = Math.abs(score.get() - before.get()) < UNCHANGED ? stale + 1 : 0;
+        }
+        Optional<TrainedModel> kept = better ? Optional.of(model) : best;
         return new RoundState(
                 round, startedMillis, step, checkpoint, rateScale, setbacks, model.validation(), kept, since, report);
     }

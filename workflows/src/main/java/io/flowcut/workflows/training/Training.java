@@ -170,6 +170,7 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
                 new PublishRequest(request.name(), id, request.config(), finished, best, request.output());
         String model = cpu.to("Publish the model of round " + best).publishModel(publish);
         List<String> warnings = new ArrayList<>();
+        best().orElseThrow().model().failure(request.config().rounds()).ifPresent(warnings::add);
         try {
             trackEnd(Stage.FINISHED, "").trouble().ifPresent(warnings::add);
         } catch (ActivityFailure e) {

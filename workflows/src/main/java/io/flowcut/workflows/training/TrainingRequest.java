@@ -1,8 +1,10 @@
 package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,6 +25,13 @@ public record TrainingRequest(
         Optional<String> registerAs,
         boolean searchAttributes,
         Optional<TrainingState> resumeFrom) {
+
+    /** The same for a caller that makes the rounds itself. */
+    public TrainingRequest inOneRound() {
+        TrainingConfig once =
+                Settings.with(config, Map.of("rounds", Settings.with(config.rounds(), Map.of("count", 1))));
+        return new TrainingRequest(name, dataset, output, once, registerAs, searchAttributes, resumeFrom);
+    }
 
     TrainingRequest resumingFrom(TrainingState state) {
         return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, Optional.of(state));

@@ -2,6 +2,7 @@ package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.Optional;
 
 /**
@@ -10,11 +11,38 @@ import java.util.Optional;
  * @param step steps that the model was trained for
  * @param timeMillis when it was validated first, in milliseconds since 1970; the same for a metric that was found in the
  *     store
- * @param ap50 average precision of tracks at an IoU of 0.5, in [0, 1]; the metric that models are compared by
+ * @param ap50 average precision of tracks at an IoU of 0.5, in [0, 1]
  * @param ap average precision over the IoUs 0.5 to 0.95, in [0, 1]
- * @param segments segments that it was validated on
+ * @param segments segments of validation videos that it was validated on
  * @param samples image of some predictions
+ * @param score on the confirmed tracks that the dataset holds back, in [0, 1]; empty where it holds none back
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Validation(
-        long step, long timeMillis, double ap50, double ap, int segments, Optional<ArtifactRef> samples) {}
+        long step,
+        long timeMillis,
+        double ap50,
+        double ap,
+        int segments,
+        Optional<ArtifactRef> samples,
+        @Added Optional<Double> score) {
+
+    public Validation {
+        score = score == null ? Optional.empty() : score;
+    }
+
+    /** On a dataset that holds no tracks back. */
+    public Validation(long step, long timeMillis, double ap50, double ap, int segments, Optional<ArtifactRef> samples) {
+        this(step, timeMillis, ap50, ap, segments, samples, Optional.empty());
+    }
+
+    /** The same with a score on held-back tracks. */
+    public Validation scored(double heldBack) {
+        return new Validation(step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack));
+    }
+
+    /** What the models of a training are compared by. */
+    double measure() {
+        return score.orElse(ap50);
+    }
+}

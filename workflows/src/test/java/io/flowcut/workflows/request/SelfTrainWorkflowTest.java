@@ -18,6 +18,8 @@ import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.RoundsConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -48,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,11 +68,16 @@ class SelfTrainWorkflowTest {
     static final TestWorkflowExtension TEMPORAL =
             TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
 
+    /** So many assemblies fail as they do on a worker of an earlier release. */
+    private static final AtomicInteger OLDER_WORKERS = new AtomicInteger();
+
     private final FakeStages stages = new FakeStages();
 
     static final class FakeStages implements SelfTrainActivities {
         private final List<String> calls = new CopyOnWriteArrayList<>();
         private volatile String training = "quick";
+        private volatile RoundsConfig rounds = RoundsConfig.DEFAULT;
+        private volatile int round;
 
         private static OpenedLabels labels(String folder) {
             return new OpenedLabels(
@@ -89,7 +97,7 @@ class SelfTrainWorkflowTest {
                             training,
                             "file:/loop/dataset",
                             "file:/loop/training",
-                            TrainingConfig.DEFAULT,
+                            Settings.with(TrainingConfig.DEFAULT, Map.of("rounds", rounds)),
                             Optional.empty(),
                             false,
                             Optional.empty()),
@@ -103,13 +111,30 @@ class SelfTrainWorkflowTest {
         }
 
         @Override
+        public OpenedLabels openSample(Stages opened, int number, List<String> unlike) {
+            round = number;
+            calls.add("sample " + number + " " + unlike);
+            return labels("labels");
+        }
+
+        @Override
+        public OpenedLabels openCopy(Stages opened, OpenedLabels first) {
+            return labels("mirrored");
+        }
+
+        @Override
         public OpenedLabels openPrediction(Stages opened) {
             return labels("predicted");
         }
 
         @Override
         public Comparison compareLabels(Stages opened) {
-            return new Comparison(CHANGES, List.of(), "file:/loop/comparison.json");
+            List<String> unlike = round == 1 ? List.of("night") : List.of();
+            return new Comparison(
+                    CHANGES,
+                    List.of(),
+                    "file:/loop/comparison.json",
+                    Optional.of(new Comparison.Verdict(Optional.of(0.8), true, 1, 0, unlike.size(), unlike)));
         }
 
         @Override
@@ -124,6 +149,10 @@ class SelfTrainWorkflowTest {
     public static final class FakeAssembly implements RequestWorkflows.AssembleDataset {
         @Override
         public AssembleResult assembleDataset(Object request) {
+            if (OLDER_WORKERS.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+                throw ErrorType.toFailure(FlowCutException.config(
+                        "settings: unknown key assembly.confirm; did you mean assembly.format?"));
+            }
             AssemblyResult.Split split = new AssemblyResult.Split(1, 1, 1, 1);
             return new AssembleResult(
                     "done",
@@ -257,6 +286,40 @@ class SelfTrainWorkflowTest {
         assertThat(result.runUrl()).contains("http://mlflow/run");
     }
 
+    private SelfTrainResult runOnASample(TestWorkflowEnvironment environment) {
+        stages.rounds = new RoundsConfig(5, 0.5, 0.3, 0.55, true, 2);
+        return WorkflowStub.fromTyped(start(environment, "quick")).getResult(SelfTrainResult.class);
+    }
+
+    @Test
+    void aSampleGrowsByTheUnlikeVideosUntilThereAreNone(TestWorkflowEnvironment environment) {
+        SelfTrainResult result = runOnASample(environment);
+
+        assertThat(stages.calls)
+                .filteredOn(call -> call.startsWith("sample"))
+                .containsExactly("sample 1 []", "sample 2 [night]");
+        assertThat(environment
+                        .getWorkflowClient()
+                        .streamHistory(ID)
+                        .map(event -> event.getChildWorkflowExecutionCompletedEventAttributes()
+                                .getWorkflowExecution()
+                                .getWorkflowId())
+                        .filter("loop/mirrored"::equals))
+                .hasSize(2);
+        assertThat(result.comparison().verdict().orElseThrow().unlike()).isEmpty();
+    }
+
+    @Test
+    void anAssemblyThatAnOlderWorkerRefusesIsOfferedAgain(TestWorkflowEnvironment environment) {
+        OLDER_WORKERS.set(2);
+
+        assertThat(WorkflowStub.fromTyped(start(environment, "quick"))
+                        .getResult(SelfTrainResult.class)
+                        .state())
+                .isEqualTo("done");
+        assertThat(OLDER_WORKERS).hasValue(0);
+    }
+
     @Test
     void cancellingItCancelsTheStageAtWorkAndEndsTheRun(TestWorkflowEnvironment environment) {
         WorkflowStub workflow = WorkflowStub.fromTyped(start(environment, "long"));
@@ -291,8 +354,19 @@ class SelfTrainWorkflowTest {
     @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
     void record(TestWorkflowEnvironment environment) throws IOException {
         runWithAPause(environment);
+        write("self-train", environment);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
+    void recordASample(TestWorkflowEnvironment environment) throws IOException {
+        runOnASample(environment);
+        write("self-train-sample", environment);
+    }
+
+    private static void write(String name, TestWorkflowEnvironment environment) throws IOException {
         try (OutputStream out = new GZIPOutputStream(
-                Files.newOutputStream(Path.of("src/test/resources/histories/self-train.json.gz")))) {
+                Files.newOutputStream(Path.of("src/test/resources/histories/" + name + ".json.gz")))) {
             out.write(environment
                     .getWorkflowClient()
                     .fetchHistory(ID)

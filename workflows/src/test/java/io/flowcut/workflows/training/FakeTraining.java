@@ -18,6 +18,8 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     /** AP50 of a model by round and step. */
     volatile Function<ValidationRequest, Double> figure = request -> request.step() / 1000.0;
 
+    volatile Function<ValidationRequest, Optional<Double>> score = request -> Optional.empty();
+
     /** Steps that a leg takes before it ends by itself. */
     volatile long legSteps = Long.MAX_VALUE;
 
@@ -91,7 +93,7 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     @Override
     public Validation validateModel(ValidationRequest request) {
         calls.add("validate " + request.step());
-        return new Validation(request.step(), 1, figure.apply(request), 0.1, 3, Optional.empty());
+        return new Validation(request.step(), 1, figure.apply(request), 0.1, 3, Optional.empty(), score.apply(request));
     }
 
     @Override

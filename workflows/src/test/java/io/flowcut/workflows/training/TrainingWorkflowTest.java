@@ -8,6 +8,7 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.RoundsConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.FailureCause;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -121,6 +123,20 @@ class TrainingWorkflowTest {
         assertThat(result.bestRound().early()).isTrue();
         assertThat(result.bestRound().steps()).isEqualTo(100);
         assertThat(result.bestRound().model().step()).isEqualTo(40);
+    }
+
+    @Test
+    void theScoreOnHeldBackTracksChoosesTheModelStopsTheRoundsAndFailsAPoorOne(TestWorkflowEnvironment environment) {
+        steps.score = request -> Optional.of(request.step() == 20 ? 0.4 : 0.3);
+        TrainingRequest plain = request(1000, 20, 2, 5);
+        TrainingConfig checked =
+                Settings.with(plain.config(), Map.of("rounds", new RoundsConfig(5, 0.5, 0.3, 0.55, false, 0)));
+
+        TrainingResult result = start(environment).trainModel(Settings.with(plain, Map.of("config", checked)));
+
+        assertThat(result.rounds()).extracting(RoundResult::steps).containsExactly(80L, 80L);
+        assertThat(result.bestRound().model().step()).isEqualTo(20);
+        assertThat(result.warnings()).singleElement().asString().contains("fails its check", "0.40");
     }
 
     @Test

@@ -78,6 +78,11 @@ public class PayloadTypesTest {
             "VideoActivities$ChunksMissing.better",
             "VideoActivities$ChunksMissing.stages",
             "VideoActivities$ObjectsFound.stages",
+            // What a self-training says of its model.
+            "Comparison.verdict",
+            "Comparison$Video.advice",
+            // A self-training sets it beside rounds.minScore, which an older worker cannot read.
+            "Validation.score",
             // Only set beside prompts.learn, which an older worker cannot read.
             "SelfTrainActivities$Stages.learning",
             // Only set for a video with prompts, whose request an older worker cannot read.

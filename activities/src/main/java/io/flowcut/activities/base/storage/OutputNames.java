@@ -17,6 +17,15 @@ public final class OutputNames {
     /** What the model of a self-training added and dropped. */
     public static final String COMPARISON = "comparison.json";
 
+    /** Beside it: some frames with the first labels and with those of the model. */
+    public static final String COMPARISON_SHEET = "comparison.png";
+
+    /** The parts of the videos that a self-training has labelled, where these are not all. */
+    public static final String SAMPLE = "sample.json";
+
+    /** In the folder of a dataset: samples of its confirmed, doubtful and refuted pseudo-labels. */
+    public static final String PSEUDO_LABELS = "pseudo-labels.png";
+
     /** The dataset and the training of a model that was learned from a few frames. */
     public static final String LEARNED = "learned";
 

@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.HungarianAssignment;
@@ -12,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
  *
  * <p>Labels miss objects. So a query that is sure of something that no label covers may be right, and is told apart from one
  * that repeats a labelled object (DropLoss of Wang et al., "Cut and Learn for Unsupervised Object Detection", CVPR 2023). In a clip
- * that a person marked as complete, it is wrong.
+ * that a person marked as complete, it is wrong, and so it is on a refuted pseudo-label. On a doubtful one it is never wrong.
  */
 record ClipMatcher(int points) {
     /** Costs that are not numbers must not stop the assignment; the loss will not be finite either. */
@@ -75,8 +77,12 @@ record ClipMatcher(int points) {
                     PointSampler.sample(truth, new long[][] {own}, x, y).reshape(objects, -1);
             NDArray probabilities = classes.softmax(3).get(":, " + clip + ", :, 0");
             float[] found = uncovered(probabilities, logits, targets).toFloatArray();
-            for (int i = 0; i < found.length && !clips.get(clip).complete(); i++) {
-                unknown.set((i / queries * clips.size() + clip) * queries + i % queries, found[i] > 0);
+            IntPredicate doubtful = liesOn(TrainingClip.DOUBTFUL, clips.get(clip), logits, x, y);
+            IntPredicate refuted = liesOn(TrainingClip.REFUTED, clips.get(clip), logits, x, y);
+            for (int i = 0; i < found.length; i++) {
+                boolean unlabelled = found[i] > 0 && !clips.get(clip).complete() && !refuted.test(i);
+                unknown.set(
+                        (i / queries * clips.size() + clip) * queries + i % queries, unlabelled || doubtful.test(i));
             }
             float[] costs = cost(probabilities, logits, targets).toFloatArray();
             for (int layer = 0; layer < layers; layer++) {
@@ -90,6 +96,27 @@ record ClipMatcher(int points) {
             first += objects;
         }
         return new Matches(pairs, unknown);
+    }
+
+    /** Tells the queries, counted as (L, Q), most of whose mask has a mark. */
+    private static IntPredicate liesOn(byte mark, TrainingClip clip, NDArray logits, NDArray x, NDArray y) {
+        if (clip.marks().length == 0) {
+            return query -> false;
+        }
+        float[] votes = new float[clip.marks().length];
+        for (int i = 0; i < votes.length; i++) {
+            votes[i] = clip.marks()[i] == mark ? 1 : -1;
+        }
+        NDArray planes = EngineArrays.create(
+                logits.getManager(), votes, new Shape(1, clip.frames(), clip.height(), clip.width()));
+        long[][] frames = {LongStream.range(0, clip.frames()).toArray()};
+        NDArray atPoints = PointSampler.sample(planes, frames, x, y).reshape(-1);
+        float[] sums = logits.gt(0)
+                .toType(DataType.FLOAT32, false)
+                .mul(atPoints)
+                .sum(new int[] {2})
+                .toFloatArray();
+        return query -> sums[query] > 0;
     }
 
     /** The number of the mask of a query in a frame, counted through masks (L, B, T, Q, h, w). */

@@ -23,6 +23,11 @@ final class SceneCrops {
     private static final double AT_HARD_NEGATIVES = 0.3;
     private static final double AT_OBJECTS = 0.5;
 
+    /** The share of the crops around missed objects, and the most that one of them gets: it may be a wrong label. */
+    private static final double AT_MISSED = 0.3;
+
+    private static final double EACH_MISSED = 0.02;
+
     /** The share of the remaining crops that come from frames with the teacher's labels. */
     private static final double SELF_TAUGHT = 0.55;
 
@@ -59,6 +64,7 @@ final class SceneCrops {
     private final List<SceneImage> labelled;
     private final List<SceneImage> selfTaught;
     private final List<Place> hard;
+    private final List<Place> missed;
     private final List<Place> negatives;
 
     /** The labelled objects of each class. */
@@ -77,8 +83,9 @@ final class SceneCrops {
      * @param labelled the frames with labels or negatives of people
      * @param selfTaught those that only the teacher has labelled
      * @param hard background that the teacher took for objects, or nearly did
+     * @param missed objects that it did not find
      */
-    record Lesson(List<SceneImage> labelled, List<SceneImage> selfTaught, List<Place> hard) {}
+    record Lesson(List<SceneImage> labelled, List<SceneImage> selfTaught, List<Place> hard, List<Place> missed) {}
 
     /** @param given the images as people labelled them, of which the lesson's are copies with further objects */
     SceneCrops(SceneView view, int width, int height, List<SceneImage> given, Lesson lesson) {
@@ -88,6 +95,7 @@ final class SceneCrops {
         labelled = lesson.labelled();
         selfTaught = lesson.selfTaught();
         hard = lesson.hard();
+        missed = lesson.missed();
         negatives = labelled.stream()
                 .flatMap(image -> image.negatives().stream().map(mask -> Place.of(image, mask.box(), 0)))
                 .toList();
@@ -133,6 +141,9 @@ final class SceneCrops {
     }
 
     private Place place(SplittableRandom random) {
+        if (!missed.isEmpty() && random.nextDouble() < Math.min(AT_MISSED, EACH_MISSED * missed.size())) {
+            return any(missed, random);
+        }
 
         boolean own = !found.isEmpty() && random.nextDouble() < SELF_TAUGHT;
         if (random.nextDouble() < AT_OBJECTS) {

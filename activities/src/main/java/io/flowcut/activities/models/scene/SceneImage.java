@@ -29,8 +29,14 @@ record SceneImage(
     /** It teaches nothing. */
     static final short IGNORED = -2;
 
+    /** A doubtful pseudo-label has it. It teaches nothing, unless the teacher finds an object there. */
+    static final short DOUBTFUL = -3;
+
     /** So many pixels around an object are background, unless another object has them. */
     private static final int RIM = 2;
+
+    /** So many pixels around a pseudo-label may have the rest of its object: half of the usual size. */
+    static final int VICINITY = 16;
 
     /** @param category the index of its class */
     record Instance(Rle mask, int category) {}
@@ -57,6 +63,7 @@ record SceneImage(
         SceneImage image = new SceneImage(
                 frame.video(), width, height, rgb, new short[width * height], new ArrayList<>(), negatives);
         Arrays.fill(image.owners, frame.complete() ? BACKGROUND : UNLABELLED);
+        frame.doubtful().forEach(mask -> image.doubt(mask.resized(width, height)));
         frame.ignored().ifPresent(mask -> image.paint(mask.resized(width, height), IGNORED));
         negatives.forEach(mask -> image.paint(mask, BACKGROUND));
         frame.objects().stream()
@@ -91,13 +98,22 @@ record SceneImage(
         mask.forEachPixel(pixel -> {
             for (int y = pixel / width - RIM; y <= pixel / width + RIM; y++) {
                 for (int x = pixel % width - RIM; x <= pixel % width + RIM; x++) {
-                    if (has(x, y) && owner(x, y) < 0) {
+                    if (has(x, y) && owner(x, y) < 0 && owner(x, y) != DOUBTFUL) {
                         owners[y * width + x] = BACKGROUND;
                     }
                 }
             }
             owners[pixel] = (short) objects.size();
         });
+    }
+
+    /** A doubtful mask is often a piece of its object, so its surroundings count too. */
+    private void doubt(Rle mask) {
+        if (mask.area() > 0) {
+            paint(
+                    Rle.ofBox(mask.box().grown(VICINITY, VICINITY).within(new Box(0, 0, width, height)), width, height),
+                    DOUBTFUL);
+        }
     }
 
     /** Changes the pixels of a mask that no object has. */

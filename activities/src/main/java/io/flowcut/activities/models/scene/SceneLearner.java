@@ -165,13 +165,17 @@ final class SceneLearner implements Learner {
     }
 
     private SceneCrops crops(long phase) {
-        SceneCrops.Lesson lesson = new SceneCrops.Lesson(labelled, List.of(), List.of());
+        SceneCrops.Lesson lesson = new SceneCrops.Lesson(labelled, List.of(), List.of(), List.of());
         if (phase > 0) {
             try (WorkFolder folder = new WorkFolder()) {
                 Path file = folder.path().resolve(ModelDescription.GRAPH);
                 graph(networks.teacher, view.resized()).withForeground().write(file);
                 try (Network<Graph> teacher = runtime.network("the teacher", file)) {
-                    lesson = new SceneTeacher(teacher, labelled, frames.stream().anyMatch(WholeFrame::complete))
+                    lesson = new SceneTeacher(
+                                    teacher,
+                                    labelled,
+                                    frames.stream().anyMatch(WholeFrame::complete),
+                                    clips.hasEvidence())
                             .process(phase < FIRST_SELF_TAUGHT ? List.of() : unlabelled.get());
                 }
             }

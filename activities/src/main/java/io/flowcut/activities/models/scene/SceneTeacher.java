@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 
 /**
  * Labels frames with an earlier state of the network, for the steps that follow (self-training). Its confident instances become objects where nobody has
- * labelled. Where it sees objects in the background, or nearly does, lie hard negatives.
+ * labelled. Where it sees objects in the background, or nearly does, lie hard negatives. Among pseudo-labels, the objects that it misses are
+ * hard positives: these are many, and a rare kind would seldom be in a crop.
  */
 final class SceneTeacher {
     /** The score from which an instance is taught. */
@@ -49,6 +50,8 @@ final class SceneTeacher {
     private final Network<Graph> network;
     private final List<SceneImage> given;
     private final boolean complete;
+    private final boolean pseudoLabels;
+    private final List<Place> missed = new ArrayList<>();
     private final LongSummaryStatistics areas;
     private final Map<String, List<Rle>> mistakes = new HashMap<>();
     private final DoubleSummaryStatistics givenScores = new DoubleSummaryStatistics();
@@ -67,8 +70,10 @@ final class SceneTeacher {
     /**
      * @param network a {@link SceneGraph} with the foreground, for frames that are resized already
      * @param complete whether one of the given frames is
+     * @param pseudoLabels whether the given frames have labels that no person has checked
      */
-    SceneTeacher(Network<Graph> network, List<SceneImage> given, boolean complete) {
+    SceneTeacher(Network<Graph> network, List<SceneImage> given, boolean complete, boolean pseudoLabels) {
+        this.pseudoLabels = pseudoLabels;
         this.network = network;
         this.given = given;
         this.complete = complete;
@@ -87,7 +92,8 @@ final class SceneTeacher {
                         .map(this::look)
                         .map(seen -> label(seen, SceneImage.BACKGROUND))
                         .toList(),
-                hardPlaces());
+                hardPlaces(),
+                missed);
     }
 
     private Seen look(SceneImage image) {
@@ -104,6 +110,13 @@ final class SceneTeacher {
 
     private void compare(Seen seen) {
         SceneImage image = seen.image();
+        if (pseudoLabels) {
+            image.places()
+                    .filter(place -> seen.instances().stream()
+                            .noneMatch(one -> one.score() >= CONFIDENT
+                                    && isSame(one.mask(), place.object().mask())))
+                    .forEach(missed::add);
+        }
         for (Found one : seen.instances()) {
             if (image.share(one.mask(), owner -> owner > 0) > 0.5) {
                 givenScores.accept(one.score());
@@ -114,15 +127,20 @@ final class SceneTeacher {
         }
     }
 
+    private static boolean isSame(Rle one, Rle other) {
+        return one.mostIou(other) > SAME && one.iou(other) > SAME;
+    }
+
     /** @param empty what unlabelled pixels become in which the teacher sees nothing, if a complete frame has taught it */
     private SceneImage label(Seen seen, short empty) {
         SceneImage image = seen.image();
         double least = complete ? CONFIDENT : Math.max(CONFIDENT, ALIKE * givenScores.getAverage());
         List<Found> open = new ArrayList<>(seen.instances());
-        open.removeIf(one -> image.share(one.mask(), owner -> owner == SceneImage.UNLABELLED) < 0.8);
+        open.removeIf(one ->
+                image.share(one.mask(), owner -> owner == SceneImage.UNLABELLED || owner == SceneImage.DOUBTFUL) < 0.8);
         for (Found one : open) {
             Rle mask = one.mask();
-            if (mistakes.getOrDefault(image.video(), List.of()).stream().anyMatch(wrong -> wrong.iou(mask) > SAME)) {
+            if (mistakes.getOrDefault(image.video(), List.of()).stream().anyMatch(wrong -> isSame(wrong, mask))) {
                 image.paint(mask, SceneImage.BACKGROUND);
             } else if (one.score() >= least
                     && mask.area() > SMALLEST * areas.getMin()
@@ -146,11 +164,18 @@ final class SceneTeacher {
 
     /** A square of background is as hard as the square of its highest probability of foreground. */
     private void weigh(Seen seen, Box square) {
+        // Beside a pseudo-label, the teacher may be right.
+        Box around = square.grown(SceneImage.VICINITY, SceneImage.VICINITY);
+        if (pseudoLabels
+                && seen.image().objects().stream()
+                        .anyMatch(object -> object.mask().box().meets(around))) {
+            return;
+        }
         float highest = Float.NEGATIVE_INFINITY;
         for (int y = square.top(); y < square.bottom(); y++) {
             for (int x = square.left(); x < square.right(); x++) {
                 int owner = seen.image().owner(x, y);
-                if (owner > 0 || owner == SceneImage.IGNORED) {
+                if (owner > 0 || owner == SceneImage.IGNORED || owner == SceneImage.DOUBTFUL) {
                     return;
                 }
                 highest = Math.max(highest, seen.logit(x, y));

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 record EchoedSamples(ClipSource clips, Function<byte[], float[]> encoder, String backbone, Scratch scratch) {
 
     /** To be raised when the same clips and tokens are stored in another way. */
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     /** Samples that are shuffled with each other; about 700 MB at the default size. */
     static final int BLOCK = 1024;

@@ -11,9 +11,10 @@ import java.util.List;
  *
  * @param rgb (H, W, 3) unsigned bytes
  * @param tokens (patches, width), with the precision of bfloat16
- * @param complete whether a person says that there are no other objects
+ * @param complete whether there are no other objects, apart from doubtful patches
+ * @param marks for each patch, as a {@link TrainingClip} has them for each pixel
  */
-record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean complete) {
+record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean complete, byte[] marks) {
     /** Pixels of the image in a pixel of a mask. */
     static final int FULL = SoloHead.STRIDE * SoloHead.STRIDE;
 
@@ -30,9 +31,15 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean c
     static byte[] encode(TrainingClip clip, float[] tokens, List<String> classes) {
         byte[] rgb = clip.pictures().rgb();
         int target = Integer.BYTES + Double.BYTES + rgb.length / 3 / FULL;
-        ByteBuffer bytes = ByteBuffer.allocate(
-                1 + 2 * Integer.BYTES + rgb.length + Short.BYTES * tokens.length + clip.instances() * target);
+        byte[] marks = marksOfPatches(clip);
+        ByteBuffer bytes = ByteBuffer.allocate(1
+                + 3 * Integer.BYTES
+                + marks.length
+                + rgb.length
+                + Short.BYTES * tokens.length
+                + clip.instances() * target);
         bytes.put((byte) (clip.complete() ? 1 : 0));
+        bytes.putInt(marks.length).put(marks);
         bytes.putInt(rgb.length).putInt(tokens.length).put(rgb);
         for (float value : tokens) {
             bytes.putShort((short) ((Float.floatToRawIntBits(value) + 0x8000) >>> 16));
@@ -54,9 +61,27 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean c
         return bytes.array();
     }
 
+    /** A patch has the mark that a quarter of its pixels have. */
+    private static byte[] marksOfPatches(TrainingClip clip) {
+        int side = SoloHead.PATCH;
+        byte[] marks = new byte[clip.marks().length / (side * side)];
+        for (byte mark : new byte[] {TrainingClip.REFUTED, TrainingClip.DOUBTFUL}) {
+            int[] counts = new int[marks.length];
+            for (int pixel = 0; pixel < clip.marks().length; pixel++) {
+                int patch = pixel / clip.width() / side * (clip.width() / side) + pixel % clip.width() / side;
+                if (clip.marks()[pixel] == mark && ++counts[patch] == side * side / 4) {
+                    marks[patch] = mark;
+                }
+            }
+        }
+        return marks;
+    }
+
     static EncodedSample decode(byte[] encoded) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
         boolean complete = bytes.get() != 0;
+        byte[] marks = new byte[bytes.getInt()];
+        bytes.get(marks);
         byte[] rgb = new byte[bytes.getInt()];
         float[] tokens = new float[bytes.getInt()];
         bytes.get(rgb);
@@ -69,6 +94,6 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean c
             bytes.get(target.coverage());
             targets.add(target);
         }
-        return new EncodedSample(rgb, tokens, targets, complete);
+        return new EncodedSample(rgb, tokens, targets, complete, marks);
     }
 }

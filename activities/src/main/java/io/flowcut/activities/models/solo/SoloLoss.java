@@ -8,6 +8,7 @@ import ai.djl.nn.Activation;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.solo.EncodedSample.Target;
+import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.workflows.video.Box;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
  *
  * <p>Pseudo-labels miss objects. So a confident patch that no label touches is not penalised (DropLoss of Wang et al., Cut and Learn for
  * Unsupervised Object Detection and Instance Segmentation, CVPR 2023), nor is one that {@linkplain ObjectLikeness looks like}
- * the labelled objects. A complete frame keeps the full penalty.
+ * the labelled objects. A complete frame keeps the full penalty, and so does a refuted pseudo-label. A doubtful one has none.
  */
 final class SoloLoss {
     private static final double OBJECTNESS_WEIGHT = 10;
@@ -130,6 +131,7 @@ final class SoloLoss {
             if (trusted && !sample.complete()) {
                 loss.drop(image, extents.get(image), predicted, sample.tokens());
             }
+            loss.weighMarks(image, sample.marks());
         }
         NDList all =
                 new NDList(loss.detection(extents.stream().mapToInt(List::size).sum()));
@@ -191,6 +193,14 @@ final class SoloLoss {
                 .filter(patch -> predicted[first + patch] > CONFIDENT || likeness[patch] > ALIKE)
                 .filter(patch -> extents.stream().allMatch(extent -> extent.covered()[patch] == 0))
                 .forEach(patch -> patchWeights[first + patch] = 0);
+    }
+
+    private void weighMarks(int image, byte[] marks) {
+        for (int patch = 0, at = image * patches; patch < marks.length; patch++, at++) {
+            if (marks[patch] != 0 && objectness[at] == 0) {
+                patchWeights[at] = marks[patch] == TrainingClip.DOUBTFUL ? 0 : 1;
+            }
+        }
     }
 
     /** The sum of the terms of objectness, class, box and quality. */

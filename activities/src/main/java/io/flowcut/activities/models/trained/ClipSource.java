@@ -24,6 +24,11 @@ public interface ClipSource extends AutoCloseable {
         return List.of(ClassNames.NONE);
     }
 
+    /** Whether its objects are pseudo-labels that evidence has confirmed. */
+    default boolean hasEvidence() {
+        return false;
+    }
+
     /** The network at the size at which it sees a whole frame as it saw the clips, which may be parts of enlarged frames. */
     default NetworkConfig inference(NetworkConfig network) {
         return network;
@@ -57,7 +62,8 @@ public interface ClipSource extends AutoCloseable {
      * @param labels of each of the K objects; none where augmentation left none in the image
      * @param masks (K, T, H, W): 1 where the object is seen, else 0; objects do not overlap, and each is seen in one frame at
      *     least
-     * @param complete whether a person says that no object lacks its mask
+     * @param complete whether no object lacks its mask, apart from doubtful pixels
+     * @param marks (T, H, W): {@link #DOUBTFUL}, {@link #REFUTED} or 0 for each pixel; empty where all are 0
      */
     record TrainingClip(
             int frames,
@@ -66,7 +72,27 @@ public interface ClipSource extends AutoCloseable {
             ClipFrames pictures,
             List<ObjectLabel> labels,
             byte[] masks,
-            boolean complete) {
+            boolean complete,
+            byte[] marks) {
+
+        /** The pixel is neither object nor background. */
+        public static final byte DOUBTFUL = 1;
+
+        /** The pixel is background, however much it looks like an object. */
+        public static final byte REFUTED = 2;
+
+        /** One without marks. */
+        public TrainingClip(
+                int frames,
+                int height,
+                int width,
+                ClipFrames pictures,
+                List<ObjectLabel> labels,
+                byte[] masks,
+                boolean complete) {
+            this(frames, height, width, pictures, labels, masks, complete, new byte[0]);
+        }
+
         public TrainingClip {
             long pixels = (long) frames * height * width;
             if (frames < 1 || height < 1 || width < 1 || pictures.rgb().length != 3 * pixels) {

@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A frame of a dataset's video, with what people have said of it. Masks cover the whole frame, at any size.
+ * A frame of a dataset's video, with what is known of it. Masks cover the whole frame, at any size.
  *
  * @param width in pixels, as a model gets the frames of this video
  * @param complete whether the rest of the frame is background
- * @param negatives the masks of deleted tracks
+ * @param negatives the masks of deleted and refuted tracks
+ * @param doubtful masks that are neither object nor background
  * @param ignored the pixels that were not looked at
  * @param image decodes it, at any size
  */
@@ -23,5 +24,6 @@ public record WholeFrame(
         List<FrameObject> objects,
         boolean complete,
         List<Rle> negatives,
+        List<Rle> doubtful,
         Optional<Rle> ignored,
         Supplier<RgbImage> image) {}

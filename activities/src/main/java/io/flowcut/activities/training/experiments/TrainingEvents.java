@@ -29,6 +29,7 @@ import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.upgrade.AddedFields;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -188,6 +189,8 @@ record TrainingEvents(
             round.model().validation().ifPresent(metrics -> {
                 points.add(new MetricPoint(Curve.AP50, metrics.ap50(), time, round.round()));
                 points.add(new MetricPoint(Curve.AP, metrics.ap(), time, round.round()));
+                metrics.score()
+                        .ifPresent(score -> points.add(new MetricPoint(Curve.SCORE, score, time, round.round())));
             });
         }
         return points;
@@ -197,11 +200,21 @@ record TrainingEvents(
     ModelRegistered registration(String name, RoundResult best) {
         String description = "Round " + best.round() + " of the training " + name() + ", Temporal workflow `"
                 + workflow.id() + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.";
-        Optional<Double> metric = best.model().validation().map(Validation::ap50);
-        Map<String, String> tags = Map.of(
-                "flowcut.workflowId", workflow.id(),
-                "flowcut.datasetDigest", best.data().digest(),
-                "flowcut.version", server.version());
+        // Held-back pseudo-labels differ from one dataset to the next, so only validation videos compare versions.
+        Optional<Double> metric = best.model()
+                .validation()
+                .filter(metrics -> metrics.segments() > 0)
+                .map(Validation::ap50);
+        Map<String, String> tags = new HashMap<>(Map.of(
+                "flowcut.workflowId",
+                workflow.id(),
+                "flowcut.datasetDigest",
+                best.data().digest(),
+                "flowcut.version",
+                server.version()));
+        best.model()
+                .failure(request.training().config().rounds())
+                .ifPresent(why -> tags.put(ModelRegistered.FAILED_CHECK, why));
         return new ModelRegistered(
                 name,
                 ModelRegistered.FOLDER,

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -28,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,8 @@ public final class AssembledDataset implements AutoCloseable {
     private final List<Path> copies = new ArrayList<>();
     private final Map<String, DatasetVideo> videos;
     private final JsonNode description;
+    private final Supplier<EvidenceFile> evidence =
+            Suppliers.memoize(() -> new EvidenceFile(file(VideoEvidence.FILE)))::get;
 
     private AssembledDataset(String uri, Storage storage) {
         this.uri = uri;
@@ -121,6 +126,31 @@ public final class AssembledDataset implements AutoCloseable {
         return description.path("labels").valueStream().map(JsonNode::asText).toList();
     }
 
+    /** Whether its pseudo-labels were sorted into confirmed, doubtful and refuted ones. */
+    public boolean hasEvidence() {
+        return description.path("evidence").asBoolean();
+    }
+
+    public VideoEvidence evidence(DatasetVideo video) {
+        return hasEvidence() ? evidence.get().of(video.name()) : VideoEvidence.NONE;
+    }
+
+    /** That of each frame of an example. */
+    List<VideoEvidence.Frame> evidence(Example example) {
+        VideoEvidence all = evidence(example.video());
+        return example.frames().stream()
+                .map(frame -> all.at(frame).orElseGet(() -> VideoEvidence.Frame.unknown(frame)))
+                .toList();
+    }
+
+    public int heldBackWindows() {
+        return description.path("heldBackWindows").asInt();
+    }
+
+    public boolean hasValidationVideos() {
+        return videos.values().stream().anyMatch(video -> video.split().equals("val"));
+    }
+
     /** The videos by name, in the order of the file. */
     public Map<String, DatasetVideo> videos() {
         return videos;
@@ -137,7 +167,7 @@ public final class AssembledDataset implements AutoCloseable {
 
     /** @throws FlowCutException of type BadInput when no segments are kept for validation, or their file is malformed */
     public DatasetSide val() {
-        if (videos.values().stream().noneMatch(video -> video.split().equals("val"))) {
+        if (!hasValidationVideos()) {
             throw badInput(uri, "no video is kept for validation; assemble it with assembly.valShare above 0");
         }
         return new DatasetSide(VisFile.open(file("val.json")), videos);

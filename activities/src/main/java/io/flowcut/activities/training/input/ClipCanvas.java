@@ -48,6 +48,10 @@ final class ClipCanvas {
     private byte[] descriptors = new byte[0];
 
     private final byte[] labels;
+
+    /** As a {@link TrainingClip} has them. */
+    private byte[] marks = new byte[0];
+
     private final List<ObjectLabel> objects = new ArrayList<>();
 
     ClipCanvas(int frames, int height, int width) {
@@ -115,6 +119,21 @@ final class ClipCanvas {
             if (hidden.test(middle(from / PatchDescriptors.CHANNELS))) {
                 Arrays.fill(descriptors, from, from + PatchDescriptors.CHANNELS, GREY);
             }
+        }
+    }
+
+    /** Marks the pixels of some masks of each frame, unless they end up with an object. */
+    void mark(List<List<Rle>> masks, byte mark, ClipPlacement placement) {
+        Rle any = masks.stream().flatMap(List::stream).findFirst().orElse(null);
+        if (any == null) {
+            return;
+        }
+        Rle none = Rle.empty(any.width(), any.height());
+        byte[] mask = mask(
+                masks.stream().map(own -> own.stream().reduce(none, Rle::or)).toList(), placement);
+        marks = Arrays.copyOf(marks, labels.length);
+        for (int i = 0; i < mask.length; i++) {
+            marks[i] = mask[i] < 0 ? mark : marks[i];
         }
     }
 
@@ -241,7 +260,10 @@ final class ClipCanvas {
                 masks[(number - 1) * labels.length + i] = 1;
             }
         }
-        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), seen, masks, complete);
+        for (int i = 0; i < marks.length; i++) {
+            marks[i] = labels[i] == 0 ? marks[i] : 0;
+        }
+        return new TrainingClip(frames, height, width, new ClipFrames(rgb, descriptors), seen, masks, complete, marks);
     }
 
     /**

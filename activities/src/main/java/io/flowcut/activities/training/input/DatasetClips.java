@@ -2,6 +2,8 @@ package io.flowcut.activities.training.input;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.Lists;
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.random.SeededRandom;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.storage.StepKey;
@@ -152,6 +154,11 @@ public final class DatasetClips implements ClipSource {
     }
 
     @Override
+    public boolean hasEvidence() {
+        return dataset.hasEvidence();
+    }
+
+    @Override
     public NetworkConfig inference(NetworkConfig network) {
         return inference;
     }
@@ -180,7 +187,11 @@ public final class DatasetClips implements ClipSource {
         SeededRandom random = random(AUGMENTATION, position);
         Example host = randomPart(examples.get(index(position)), random);
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
-        canvas.place(frames.pictures(host), host.objects(), ClipPlacement.random(random, augmentation));
+        ClipPlacement placement = ClipPlacement.random(random, augmentation);
+        canvas.place(frames.pictures(host), host.objects(), placement);
+        List<VideoEvidence.Frame> evidence = dataset.evidence(host);
+        canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::doubtful), TrainingClip.DOUBTFUL, placement);
+        canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::refuted), TrainingClip.REFUTED, placement);
         if (random.uniform() < augmentation.copyPaste()) {
             if (inference.predictsBoxes()) {
                 List<CrowdPaste.Donor> donors =
@@ -193,7 +204,7 @@ public final class DatasetClips implements ClipSource {
         if (augmentation.colour() > 0) {
             canvas.recolour(random, augmentation.colour());
         }
-        return canvas.clip(host.complete());
+        return canvas.clip(host.complete() || evidence.stream().allMatch(VideoEvidence.Frame::exhaustive));
     }
 
     private int index(long position) {

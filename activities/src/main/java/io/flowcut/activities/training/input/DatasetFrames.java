@@ -74,12 +74,17 @@ public final class DatasetFrames implements AutoCloseable {
      * @throws FlowCutException of type BadInput when the video is another than was labelled, or cannot be decoded
      */
     RgbImage read(DatasetVideo video, int frame) {
-        return frames.get(new Key(video.name(), frame), key -> fromScratch(video, frame));
+        return frames.get(
+                new Key(video.name(), frame),
+                key -> fromScratch(video, frame, Math.min(width, video.width()), Math.min(height, video.height())));
     }
 
-    private RgbImage fromScratch(DatasetVideo video, int frame) {
-        int columns = Math.min(width, video.width());
-        int rows = Math.min(height, video.height());
+    /** A frame at its own size, which is not kept in memory. Every leg of a training asks for the same ones. */
+    RgbImage whole(DatasetVideo video, int frame) {
+        return fromScratch(video, frame, video.width(), video.height());
+    }
+
+    private RgbImage fromScratch(DatasetVideo video, int frame, int columns, int rows) {
         String key = StepKey.of("reduced frame", VERSION)
                 .input(video.digest())
                 .input("frame " + frame + " at " + columns + "x" + rows)
@@ -149,8 +154,7 @@ public final class DatasetFrames implements AutoCloseable {
         return new ClipFrames(rgb.toByteArray(), descriptors.toByteArray());
     }
 
-    /** A frame at its own size, which is not kept. */
-    RgbImage decode(DatasetVideo video, int frame) {
+    private RgbImage decode(DatasetVideo video, int frame) {
         FrameSource source = Objects.requireNonNullElseGet(open.getIfPresent(video.name()), () -> videos.frames(video));
         try {
             return source.read(frame);

@@ -3,6 +3,7 @@ package io.flowcut.activities.training.input;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.primitives.Doubles;
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.trained.WholeFrame;
@@ -75,6 +76,8 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
             DatasetVideo video = moving.get((int) at);
             spread.add(empty(video, (int) (at % 1 * video.frames())));
         }
+        spread.removeIf(
+                one -> dataset.evidence(one.video()).holdsBack(one.frames().get(0)));
         return spread.stream().map(this::whole).toList();
     }
 
@@ -94,13 +97,23 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
         for (Segment.SegmentObject object : example.objects()) {
             objects.add(new FrameObject(object.masks().get(0), object.score()).with(null, object.className(), null));
         }
-        List<Rle> negatives = video.negatives().stream()
-                .filter(mask -> mask.frame() == frame)
-                .map(TrackMask::mask)
-                .toList();
+        VideoEvidence.Frame evidence = dataset.evidence(example).get(0);
+        Stream<Rle> deleted =
+                video.negatives().stream().filter(mask -> mask.frame() == frame).map(TrackMask::mask);
+        List<Rle> negatives =
+                Stream.concat(deleted, evidence.refuted().stream()).toList();
+        boolean complete = !objects.isEmpty() && (example.complete() || evidence.exhaustive());
         Optional<Rle> ignored = Optional.ofNullable(video.ignored());
-        Supplier<RgbImage> image = () -> frames.decode(video, frame);
+        Supplier<RgbImage> image = () -> frames.whole(video, frame);
         return new WholeFrame(
-                video.name(), size.width(), size.height(), objects, example.complete(), negatives, ignored, image);
+                video.name(),
+                size.width(),
+                size.height(),
+                objects,
+                complete,
+                negatives,
+                evidence.doubtful(),
+                ignored,
+                image);
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.training.rounds;
 
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -10,6 +11,7 @@ import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.track.SegmentBuilder;
 import io.flowcut.activities.track.VideoTracks;
@@ -17,16 +19,12 @@ import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.Example;
-import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.video.View;
-import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.video.LabelledFrames;
-import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
-import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -49,8 +47,15 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
      *
      * @param confident predicted tracks that reached the confidence
      * @param unsure those that did not
+     * @param masks those of these tracks, and of the ones that lie on refuted pseudo-labels
      */
-    record Selection(DatasetVideo video, ArtifactRef segments, int segmentCount, int confident, int unsure) {}
+    record Selection(
+            DatasetVideo video,
+            ArtifactRef segments,
+            int segmentCount,
+            int confident,
+            int unsure,
+            VideoEvidence.Counts masks) {}
 
     /** Selects from every training video, in the order of the dataset. */
     List<Selection> select(AssembledDataset dataset, StepProgress progress) {
@@ -65,7 +70,8 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             List<LabelledFrames> labelled =
                     Objects.requireNonNullElseGet(ranges.get(video.digest()), () -> span(train, segments));
             if (video.split().equals("train") && !labelled.isEmpty()) {
-                selections.add(select(video, ComputedList.of(segments, train::get), labelled, progress));
+                selections.add(select(
+                        video, dataset.evidence(video), ComputedList.of(segments, train::get), labelled, progress));
                 progress.finished(0);
             }
         }
@@ -93,23 +99,45 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
         return segments.isEmpty() ? List.of() : List.of(new LabelledFrames(frames.getMin(), frames.getMax() + 1, 1));
     }
 
+    /** A dataset of confirmed pseudo-labels keeps its choice of frames, and goes on holding its windows back. */
+    private static boolean isTaught(int frame, VideoEvidence evidence) {
+        return evidence.frames().isEmpty() || (evidence.at(frame).isPresent() && !evidence.holdsBack(frame));
+    }
+
+    /** Whether most of its masks in the frames of the dataset lie on refuted ones. */
+    private static boolean isRefuted(Track track, VideoEvidence evidence) {
+        return evidence.frames().stream()
+                        .flatMap(frame -> TrackMask.at(track.masks(), frame.frame()).stream()
+                                .map(mask -> frame.refuted().stream().anyMatch(mask.mask()::liesMostlyIn)))
+                        .mapToInt(refuted -> refuted ? 1 : -1)
+                        .sum()
+                > 0;
+    }
+
     private Selection select(
-            DatasetVideo video, List<Example> present, List<LabelledFrames> ranges, StepProgress progress) {
+            DatasetVideo video,
+            VideoEvidence evidence,
+            List<Example> present,
+            List<LabelledFrames> ranges,
+            StepProgress progress) {
         ArtifactStore store = storage.artifacts();
         if (video.annotated()) {
             // An annotated dataset has all its objects, so a model can only add mistakes.
             List<Segment> same = ComputedList.of(present, one -> new Segment(one.frames(), one.objects()));
-            return new Selection(video, JsonLines.store(store, same), same.size(), 0, 0);
+            return new Selection(video, JsonLines.store(store, same), same.size(), 0, 0, VideoEvidence.Counts.NONE);
         }
-        VideoResult predicted = predictor.process(probe(video, ranges, progress), progress);
+        VideoResult predicted = new RangePredictor(predictor, storage).process(video, ranges, progress);
         View view = View.of(predicted.info(), store);
         try (MaskSpill spill = MaskSpill.beside(store, progress);
                 JsonLines writer = new JsonLines(store)) {
-            List<Track> confident = VideoTracks.read(store, predicted, spill).tracks().stream()
+            Map<Boolean, List<Track>> byRefuted = VideoTracks.read(store, predicted, spill).tracks().stream()
+                    .collect(Collectors.partitioningBy(track -> isRefuted(track, evidence)));
+            List<Track> confident = byRefuted.getOrDefault(false, List.of()).stream()
                     .filter(track -> track.score() >= rounds.minConfidence())
                     .toList();
             IntPredicate wanted =
-                    frame -> ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end());
+                    frame -> ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end())
+                            && isTaught(frame, evidence);
             Runnable alive = () -> progress.finished(0);
             VideoLabels labels = new VideoLabels(video, present, confident, wanted, writer::write, alive);
             VideoTracks tracks =
@@ -118,26 +146,17 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, offer);
             labels.finish(IntStream.range(0, view.frames()).map(view::place));
             int unsure = predicted.trackCount() - confident.size();
-            return new Selection(video, writer.commit(), writer.count(), confident.size(), unsure);
+            long refuted = masks(byRefuted.getOrDefault(true, List.of()));
+            VideoEvidence.Counts counts = new VideoEvidence.Counts(
+                    masks(confident),
+                    predicted.maskCount() - masks(confident) - refuted,
+                    refuted,
+                    evidence.counts().heldBack());
+            return new Selection(video, writer.commit(), writer.count(), confident.size(), unsure, counts);
         }
     }
 
-    /** The video from the first to the last of its ranges, at the highest of their frame rates. */
-    private VideoInfo probe(DatasetVideo video, List<LabelledFrames> ranges, StepProgress progress) {
-        int first = ranges.stream().mapToInt(LabelledFrames::first).min().orElseThrow();
-        int end = ranges.stream().mapToInt(LabelledFrames::end).max().orElseThrow();
-        double step = ranges.stream().mapToDouble(LabelledFrames::step).min().orElseThrow();
-        LabelledVideos videos = new LabelledVideos(storage);
-        VideoSource source = videos.source(video);
-        if (first > 0 || end < video.frames()) {
-            source = source.with(source.settings().between(first, end));
-        }
-        if (step > 1) {
-            double rate = new VideoProber(storage).length(source).rate();
-            source = source.with(source.settings().at(rate / step));
-        }
-        VideoInfo info = predictor.probe(source, progress);
-        // Otherwise it has changed, which is refused, or was labelled when it was read in another way.
-        return info.digest().equals(video.digest()) ? info : videos.info(video);
+    private static long masks(List<Track> tracks) {
+        return tracks.stream().mapToLong(track -> track.masks().size()).sum();
     }
 }

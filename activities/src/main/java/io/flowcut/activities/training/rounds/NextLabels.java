@@ -1,5 +1,7 @@
 package io.flowcut.activities.training.rounds;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -31,7 +33,14 @@ import java.util.Set;
 public record NextLabels(Storage storage) {
     private static final String TRAIN = "train.json";
 
-    private record Description(int formatVersion, String digest, String labelledFrom, List<String> labels) {}
+    private record Description(
+            int formatVersion,
+            String digest,
+            String labelledFrom,
+            List<String> labels,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int heldBackWindows,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean evidence,
+            VideoEvidence.Counts pseudoLabels) {}
 
     /**
      * Selects labels and writes the dataset.
@@ -62,9 +71,26 @@ public record NextLabels(Storage storage) {
             writeSegments(new DigestOutputStream(train.stream(), digest), List.copyOf(classes), selections);
             Files.copy(dataset.file("val.json"), new DigestOutputStream(val.stream(), digest));
             Files.copy(dataset.file("videos.jsonl"), new DigestOutputStream(videos.stream(), digest));
+            if (dataset.hasEvidence()) {
+                output.write(
+                        VideoEvidence.FILE,
+                        out -> Files.copy(dataset.file(VideoEvidence.FILE), new DigestOutputStream(out, digest)));
+            }
             String hex = Sha256.finish(digest);
             List.of(train, val, videos).forEach(FileSystem.Draft::commit);
-            output.write("dataset.json", Json.line(new Description(1, hex, dataset.digest(), dataset.labels())));
+            VideoEvidence.Counts counts = selections.stream()
+                    .map(Selection::masks)
+                    .reduce(VideoEvidence.Counts.NONE, VideoEvidence.Counts::plus);
+            output.write(
+                    "dataset.json",
+                    Json.line(new Description(
+                            1,
+                            hex,
+                            dataset.digest(),
+                            dataset.labels(),
+                            dataset.heldBackWindows(),
+                            dataset.hasEvidence(),
+                            counts)));
             return hex;
         } catch (IOException e) {
             throw FlowCutException.storage(TRAIN, "the next labels cannot be written: " + e.getMessage(), e);

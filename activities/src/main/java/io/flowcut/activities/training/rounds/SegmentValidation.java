@@ -73,6 +73,10 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
                 alive.run();
             }
         }
+        return of(clips, count);
+    }
+
+    static Validation of(YtvisEvaluator.Clips clips, int count) {
         ApMetrics metrics = clips.metrics();
         return new Validation(0, 0, metric(metrics, "AP50"), metric(metrics, "AP"), count, Optional.empty());
     }

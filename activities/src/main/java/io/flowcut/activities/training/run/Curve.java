@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,10 @@ public final class Curve {
     /** Name of the loss, all terms weighted; each term has its own below it. */
     public static final String LOSS = "train/loss";
 
-    /** Name of the metric that models are compared by. */
+    /** Name of the score on the confirmed tracks that a dataset holds back. */
+    public static final String SCORE = "val/score";
+
+    /** Name of the metric that models are compared by without that score. */
     public static final String AP50 = "val/AP50";
 
     /** Name of the average precision over all thresholds. */
@@ -50,7 +54,9 @@ public final class Curve {
         }
 
         static Point of(Validation metrics) {
-            return new Point(metrics.step(), metrics.timeMillis(), Map.of(AP50, metrics.ap50(), AP, metrics.ap()));
+            Map<String, Double> values = new HashMap<>(Map.of(AP50, metrics.ap50(), AP, metrics.ap()));
+            metrics.score().ifPresent(score -> values.put(SCORE, score));
+            return new Point(metrics.step(), metrics.timeMillis(), values);
         }
     }
 

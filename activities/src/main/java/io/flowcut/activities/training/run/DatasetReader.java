@@ -1,6 +1,7 @@
 package io.flowcut.activities.training.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.workflows.error.FlowCutException;
@@ -23,7 +24,9 @@ public record DatasetReader(LabelFiles files) {
                     uri, "no training dataset; expected the output of flowcut dataset assemble");
         }
         String name = description.path("name").asText("dataset");
-        return new TrainingData(uri, digest, name, segments, validation, files.digest(uri, "val.json"));
+        long windows = description.path("heldBackWindows").asLong();
+        String validated = files.digest(uri, validation == 0 && windows > 0 ? VideoEvidence.FILE : "val.json");
+        return new TrainingData(uri, digest, name, segments, validation == 0 ? windows : validation, validated);
     }
 
     /** The columns of a dataset as MLflow's column specification, a JSON array. */

@@ -1,14 +1,19 @@
 package io.flowcut.activities.training.run;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.Validation;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,13 +34,27 @@ public record ModelPublisher(ArtifactStore store) {
 
     private static final long LARGEST_CHECKPOINT = 1_000_000_000;
 
-    private record Summary(
+    /** The content of {@value #SUMMARY}. */
+    public record Summary(
             int formatVersion,
             String name,
             String workflowId,
             int best,
             List<RoundResult> rounds,
-            TrainingConfig config) {}
+            TrainingConfig config) {
+
+        /** @throws FlowCutException of type BadInput when the folder of a training has none, or a damaged one */
+        public static Summary read(FileSystem files, Location folder) {
+            Location file = folder.resolve(SUMMARY);
+            try {
+                return Json.COMPACT.readValue(
+                        files.read(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file")),
+                        Summary.class);
+            } catch (IOException e) {
+                throw new FlowCutException(ErrorType.BAD_INPUT, file + ": damaged; train again", e);
+            }
+        }
+    }
 
     /** Writes everything; returns the URI of the model's folder. */
     public String publish(PublishRequest request, OutputFolder output) {

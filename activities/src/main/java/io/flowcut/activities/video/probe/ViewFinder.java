@@ -66,7 +66,8 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
     }
 
     private VideoInfo describe(VideoInfo video, VideoProber.Result whole, Survey.Found found, boolean bars) {
-        View.Layout layout = found.layout();
+        View.Layout layout =
+                video.source().settings().mirrored() ? found.layout().inMirror() : found.layout();
         int[] places = found.places();
         int frames = video.frames();
         boolean toneMapped =
@@ -84,6 +85,7 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
                 whole.pixelSize(),
                 whole.index().hasTimes() ? Footage.FROM_FILE : Footage.ASSUMED);
         boolean plain = layout.hasAllPixels()
+                && !layout.mirrored()
                 && layout.labelled().equals(LabelledFrames.all(frames))
                 && found.distinct() == places.length
                 && !toneMapped;

@@ -14,6 +14,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SetLossTest {
     /** Three queries of one clip; the first stands for the only object. */
@@ -24,14 +26,17 @@ class SetLossTest {
                 .getFloat(0);
     }
 
-    @Test
-    void inACompleteClipNoQueryIsSpared() {
+    @ParameterizedTest
+    @ValueSource(bytes = {0, TrainingClip.DOUBTFUL, TrainingClip.REFUTED})
+    void aQueryIsSparedOnADoubtfulLabelButNeitherOnARefutedOneNorInACompleteClip(byte mark) {
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             // Two sure queries, of the left and of the right half; only the left one has a label.
             float[] left = new float[64];
             float[] logits = new float[128];
+            byte[] marks = new byte[64];
             for (int i = 0; i < 64; i++) {
                 left[i] = i % 8 < 4 ? 1 : 0;
+                marks[i] = i % 8 < 4 ? 0 : mark;
                 logits[i] = 10 * left[i] - 5;
                 logits[64 + i] = i % 8 > 4 ? 5 : -5;
             }
@@ -40,7 +45,7 @@ class SetLossTest {
             for (boolean complete : List.of(false, true)) {
                 ClipFrames frames = new ClipFrames(new byte[3 * 64], new byte[0]);
                 TrainingClip clip = new TrainingClip(
-                        1, 8, 8, frames, List.of(new ClipSource.ObjectLabel("left", 1)), new byte[64], complete);
+                        1, 8, 8, frames, List.of(new ClipSource.ObjectLabel("left", 1)), new byte[64], complete, marks);
                 BitSet spared = new ClipMatcher(200)
                         .match(
                                 classes,
@@ -49,7 +54,7 @@ class SetLossTest {
                                 manager.create(left, new Shape(1, 1, 8, 8)),
                                 new SplittableRandom(1))
                         .unknown();
-                assertThat(spared.get(1)).isEqualTo(!complete);
+                assertThat(spared.get(1)).isEqualTo(mark == 0 ? !complete : mark == TrainingClip.DOUBTFUL);
             }
         }
     }

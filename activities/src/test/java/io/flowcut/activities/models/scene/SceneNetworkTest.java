@@ -152,9 +152,31 @@ class SceneNetworkTest {
                     List.of(object),
                     true,
                     List.of(),
+                    List.of(),
                     Optional.empty(),
                     () -> new RgbImage(1, 1, new byte[3]));
             assertThat(SceneView.scale(List.of(frame), 32)).isEqualTo(0.25);
         }
+    }
+
+    @Test
+    void aDoubtfulMaskIsNoBackgroundEvenBesideAnObjectInACompleteFrame() {
+        FrameObject object = new FrameObject(Rle.ofBox(new Box(4, 4, 8, 8), 32, 32), 0.9);
+        List<Rle> doubtful = List.of(Rle.ofBox(new Box(12, 4, 8, 8), 32, 32));
+        WholeFrame frame = new WholeFrame(
+                "",
+                32,
+                32,
+                List.of(object),
+                true,
+                List.of(),
+                doubtful,
+                Optional.empty(),
+                () -> new RgbImage(1, 1, new byte[3]));
+
+        SceneImage image = SceneImage.of(frame, 1, List.of("object"));
+
+        assertThat(List.of(image.owner(11, 8), image.owner(12, 8), image.owner(30, 8)))
+                .containsExactly(1, (int) SceneImage.DOUBTFUL, (int) SceneImage.BACKGROUND);
     }
 }

@@ -98,6 +98,7 @@ class SceneTrainingTest {
                     objects,
                     marked.size() == DISCS,
                     negatives,
+                    List.of(),
                     Optional.empty(),
                     () -> image(0, colours)));
         }
@@ -105,7 +106,15 @@ class SceneTrainingTest {
         @Override
         public List<WholeFrame> unlabelledFrames(int most) {
             return List.of(new WholeFrame(
-                    "discs", WIDTH, HEIGHT, List.of(), false, List.of(), Optional.empty(), () -> image(2, colours)));
+                    "discs",
+                    WIDTH,
+                    HEIGHT,
+                    List.of(),
+                    false,
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    () -> image(2, colours)));
         }
 
         @Override

@@ -9,6 +9,7 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.solo.EncodedSample.Target;
+import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -21,6 +22,11 @@ class SoloLossTest {
     }
 
     private static float[] terms(float objectness, boolean complete, Optional<Float> boxSide, Target... targets) {
+        return terms(objectness, complete, new byte[0], boxSide, targets);
+    }
+
+    private static float[] terms(
+            float objectness, boolean complete, byte[] marks, Optional<Float> boxSide, Target... targets) {
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             SoloHead.Output<NDArray> output = new SoloHead.Output<>(
                     manager.create(new float[] {objectness, -30}, new Shape(1, 2, 1)),
@@ -30,7 +36,7 @@ class SoloLossTest {
                             manager.zeros(new Shape(1, 2, 2)), manager.full(new Shape(1, 2, 2), side))),
                     manager.zeros(new Shape(1, 2, 3)),
                     manager.ones(new Shape(1, 3, 4, 8)));
-            EncodedSample sample = new EncodedSample(new byte[0], new float[0], List.of(targets), complete);
+            EncodedSample sample = new EncodedSample(new byte[0], new float[0], List.of(targets), complete, marks);
             return SoloLoss.of(output, List.of(sample), true, new SplittableRandom(0))
                     .layers()
                     .toFloatArray();
@@ -76,5 +82,13 @@ class SoloLossTest {
         assertThat(terms(5, false, Optional.of(0.25f), target)[0])
                 .isLessThan(terms(5, false, Optional.of(0.1f), target)[0])
                 .isLessThan(terms(5, false, Optional.of(1f), target)[0]);
+    }
+
+    @Test
+    void aDoubtfulPatchIsNeverPenalisedAndARefutedOneAlways() {
+        assertThat(terms(3, true, new byte[] {TrainingClip.DOUBTFUL, 0}, Optional.empty())[0])
+                .isCloseTo(0, within(1e-6f));
+        assertThat(terms(3, false, new byte[] {TrainingClip.REFUTED, 0}, Optional.empty())[0])
+                .isGreaterThan(10);
     }
 }

@@ -361,4 +361,21 @@ class FootageTest {
                 .ignoringFields("timeSource")
                 .isEqualTo(Footage.plain(video.frames(), video.width(), video.height()));
     }
+
+    @Test
+    void whatIsFoundInAMirroredViewComesBackToItsPlaceWithoutTheIgnoredPixels() throws Exception {
+        VideoInfo plain =
+                probe(video(4, t -> scene(WIDTH, HEIGHT, 4 * t)), "'region': '20,0,200,100', 'ignore': '20,0,10,50'");
+        VideoInfo mirrored = new VideoProber(storage)
+                .probe(plain.source().with(plain.source().settings().inMirror()));
+        View view = View.of(mirrored, store);
+
+        assertThat(mirrored.digest()).isEqualTo(plain.digest());
+        assertThat(mirrored.view().digest()).isNotEqualTo(plain.view().digest());
+        assertThat(frame(mirrored.view(), 1).cut(new Box(0, 0, 1, 100)).pixels())
+                .isEqualTo(frame(plain.view(), 1).cut(new Box(199, 0, 1, 100)).pixels());
+        Rle inWhole = view.inWhole(Rle.ofBox(new Box(170, 5, 30, 8), 200, 100), 1);
+        assertThat(inWhole).isEqualTo(Rle.ofBox(new Box(30, 5, 20, 8), WIDTH, HEIGHT));
+        assertThat(view.inView(inWhole).box()).isEqualTo(new Box(170, 5, 20, 8));
+    }
 }

@@ -1,0 +1,88 @@
+package io.flowcut.activities.training.rounds;
+
+import io.flowcut.activities.assembly.VideoEvidence.Window;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.evaluation.ModelCheck;
+import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
+import io.flowcut.activities.label.VideoPredictor;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Segment.SegmentObject;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
+import io.flowcut.activities.training.input.Example;
+import io.flowcut.workflows.training.Validation;
+import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Labels the windows that a dataset holds back as {@code flowcut predict} would, and gives the mean of their {@link ModelCheck}s. */
+public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predictor, Storage storage) {
+
+    private static final int MOST_WINDOWS = 16;
+
+    private record Place(DatasetVideo video, int index) {}
+
+    /** Step, time and samples are left to the caller. The average precision is that against the confirmed tracks. */
+    public Validation process(ValidationSamples samples, StepProgress progress) {
+        List<Place> all = dataset.videos().values().stream()
+                .flatMap(video -> IntStream.range(
+                                0, dataset.evidence(video).heldBack().size())
+                        .mapToObj(i -> new Place(video, i)))
+                .toList();
+        int count = Math.min(MOST_WINDOWS, all.size());
+        DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
+        YtvisEvaluator.Clips clips = new YtvisEvaluator.Clips();
+        for (int i = 0; i < count; i++) {
+            Place place = all.get((int) ((long) i * all.size() / count));
+            Window window = dataset.evidence(place.video()).heldBack().get(place.index());
+            FrameRange range = window.range();
+            LabelledFrames frames = new LabelledFrames(
+                    range.first(),
+                    range.end(),
+                    (range.size() - 1.0) / (window.frames().size() - 1));
+            VideoResult result =
+                    new RangePredictor(predictor, storage).process(place.video(), List.of(frames), progress);
+            try (MaskSpill spill = MaskSpill.beside(storage.artifacts(), progress)) {
+                List<Track> predicted = VideoTracks.read(storage.artifacts(), result, spill).tracks().stream()
+                        .filter(track -> new Coverage(frames, place.video().ignored()).meets(track.masks()))
+                        .toList();
+                ModelCheck check = new ModelCheck();
+                check.add(window, predicted, result);
+                scores.accept(check.score());
+                clips.add(range.size(), within(range, window.tracks()), within(range, predicted));
+                samples.offer(i, count, firstFrame(place.video(), window), within(range, predicted));
+            }
+        }
+        return SegmentValidation.of(clips, 0).scored(scores.getAverage());
+    }
+
+    /** With frames that count from the start of the range. */
+    private static List<Track> within(FrameRange range, List<Track> tracks) {
+        return tracks.stream()
+                .map(track -> new Track(
+                        track.id(),
+                        track.score(),
+                        track.masks().stream()
+                                .filter(mask -> range.first() <= mask.frame() && mask.frame() < range.end())
+                                .map(mask -> new TrackMask(mask.frame() - range.first(), mask.mask(), mask.score()))
+                                .toList()))
+                .toList();
+    }
+
+    private static Example firstFrame(DatasetVideo video, Window window) {
+        int frame = window.range().first();
+        List<SegmentObject> objects = window.tracks().stream()
+                .flatMap(track -> TrackMask.at(track.masks(), frame).stream())
+                .map(mask -> new SegmentObject(mask.score(), List.of(mask.mask())))
+                .toList();
+        return new Example(video, List.of(frame), objects, /* complete= */ false);
+    }
+}
