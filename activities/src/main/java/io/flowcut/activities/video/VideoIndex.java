@@ -334,7 +334,7 @@ public sealed interface VideoIndex {
     /** The same, with decoders that other readers use as well. */
     static FrameSource open(VideoInfo info, Storage storage, int longest, SharedDecoders decoders) {
         Location place = Location.of(info.source().uri());
-        VideoIndex index = RecentIndices.read(storage.artifacts(), info.index());
+        VideoIndex index = RecentArtifacts.index(storage.artifacts(), info.index());
         if (index.frames() != info.frames()) {
             throw FlowCutException.badInput(place, "the index belongs to another video");
         }
@@ -353,7 +353,7 @@ public sealed interface VideoIndex {
 
     /** The index of a video or of a view. */
     static VideoIndex of(VideoInfo info, ArtifactStore store) {
-        return RecentIndices.read(store, info.index());
+        return RecentArtifacts.index(store, info.index());
     }
 
     /** How fast a video runs; empty for a folder of frames, and for a file whose time stamps do not say. */
@@ -363,7 +363,7 @@ public sealed interface VideoIndex {
 
     /** The seconds of each frame of a video or of a view, from the first frame of the video. Steps take a time-lapse as they take frames without times. */
     static IntToDoubleFunction seconds(VideoInfo info, ArtifactStore store) {
-        VideoIndex index = RecentIndices.read(store, info.index());
+        VideoIndex index = RecentArtifacts.index(store, info.index());
         if (index instanceof Distinct view) {
             IntToDoubleFunction whole = seconds(view.of(info), store);
             return frame -> whole.applyAsDouble(view.places()[frame]);
@@ -373,12 +373,12 @@ public sealed interface VideoIndex {
 
     /** The whole video that this is a view of, or the video itself. */
     static VideoInfo whole(VideoInfo info, ArtifactStore store) {
-        return RecentIndices.read(store, info.index()) instanceof Distinct view ? view.of(info) : info;
+        return RecentArtifacts.index(store, info.index()) instanceof Distinct view ? view.of(info) : info;
     }
 
     /** The file names of the frames of a whole video; none unless it is a folder. */
     static List<String> fileNames(VideoInfo info, ArtifactStore store) {
-        return RecentIndices.read(store, info.index()) instanceof Folder folder
+        return RecentArtifacts.index(store, info.index()) instanceof Folder folder
                 ? ComputedList.of(folder.files(), Frame::name)
                 : List.of();
     }

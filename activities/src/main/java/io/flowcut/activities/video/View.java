@@ -95,13 +95,13 @@ public final class View {
             int[] all = IntStream.range(0, video.frames()).toArray();
             return new View(all, Layout.whole(all, all.length, video.width(), video.height()));
         }
-        VideoIndex index = RecentIndices.read(store, video.distinct().get().index());
+        VideoIndex index = RecentArtifacts.index(store, video.distinct().get().index());
         return ((VideoIndex.Distinct) index).view(video);
     }
 
     /** @param view the view as a video of its own */
     public static View ofView(VideoInfo view, ArtifactStore store) {
-        return RecentIndices.read(store, view.index()) instanceof VideoIndex.Distinct distinct
+        return RecentArtifacts.index(store, view.index()) instanceof VideoIndex.Distinct distinct
                 ? distinct.view(view)
                 : of(view, store);
     }

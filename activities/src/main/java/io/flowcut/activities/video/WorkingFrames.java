@@ -26,7 +26,7 @@ public final class WorkingFrames {
             return new ReducedFrames(video, storage, REDUCED);
         }
         // A small region of a large video needs the same large decoder.
-        boolean ofLarge = RecentIndices.read(storage.artifacts(), video.index()) instanceof VideoIndex.Distinct view
+        boolean ofLarge = RecentArtifacts.index(storage.artifacts(), video.index()) instanceof VideoIndex.Distinct view
                 && isLarge(view.of(video));
         return ofLarge
                 ? new ReducedFrames(video, storage, LARGEST)

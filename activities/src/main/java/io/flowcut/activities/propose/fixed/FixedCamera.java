@@ -11,7 +11,9 @@ import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.RecentArtifacts;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
@@ -73,8 +75,11 @@ record FixedCamera(VideoKeys keys, Host host, StepProgress progress) {
 
     /** It is stored, so that the parts of a shot share it on whichever workers they run. */
     Scene scene(FrameRange shot) {
-        return StoredJson.computeIfAbsent(
-                host.store(), key("scene", shot), Scene.class, () -> look((size, read) -> Scene.of(shot, size, read)));
+        String key = key("scene", shot);
+        ArtifactRef stored = host.store()
+                .find(key)
+                .orElseGet(() -> StoredJson.keep(host.store(), key, look((size, read) -> Scene.of(shot, size, read))));
+        return RecentArtifacts.read(host.store(), stored, Scene.class);
     }
 
     private String key(String what, FrameRange shot) {

@@ -8,7 +8,7 @@ import io.flowcut.workflows.ArtifactRef;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class RecentIndicesTest {
+class RecentArtifactsTest {
     private final MemoryStore store = new MemoryStore();
 
     private ArtifactRef index(int frames) {
@@ -21,16 +21,16 @@ class RecentIndicesTest {
     void theIndexOfALongVideoIsReadOnce() {
         ArtifactRef one = index(20_000);
         ArtifactRef other = index(20_001);
-        VideoIndex read = RecentIndices.read(store, one);
+        VideoIndex read = RecentArtifacts.index(store, one);
         store.drop(one);
 
-        assertThat(RecentIndices.read(store, other).frames()).isEqualTo(20_001);
-        assertThat(RecentIndices.read(store, one)).isSameAs(read);
+        assertThat(RecentArtifacts.index(store, other).frames()).isEqualTo(20_001);
+        assertThat(RecentArtifacts.index(store, one)).isSameAs(read);
     }
 
     @Test
     void thatOfAShortOneIsNotKept() {
         ArtifactRef index = index(100);
-        assertThat(RecentIndices.read(store, index)).isNotSameAs(RecentIndices.read(store, index));
+        assertThat(RecentArtifacts.index(store, index)).isNotSameAs(RecentArtifacts.index(store, index));
     }
 }
