@@ -95,9 +95,11 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
 
     /** What the first pass leaves in the store of a chunk. */
     Stream<StepKey> ofFirstPass(FrameRange chunk) {
-        return Stream.concat(
-                keys.hasFlow() ? Stream.of(keys.coarseFlow(chunk), keys.tokens(chunk)) : Stream.empty(),
-                results(Scope.CHUNK, chunk));
+        return Stream.concat(ofFlow(chunk), results(Scope.CHUNK, chunk));
+    }
+
+    private Stream<StepKey> ofFlow(FrameRange chunk) {
+        return keys.hasFlow() ? Stream.of(keys.coarseFlow(chunk), keys.tokens(chunk)) : Stream.empty();
     }
 
     /** What the stages of a scope leave in the store of its frames. */
@@ -116,16 +118,17 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
 
     /** All that the store has of a chunk for a proposer when the video is labelled; what there is of the whole video comes with the first. */
     List<StepKey> kept(Proposer proposer, FrameRange chunk) {
-        StepKey objects = proposer.key(keys, chunk);
-        List<StepKey> all = new ArrayList<>(List.of(
-                keys.coarseFlow(chunk),
-                keys.tokens(chunk),
-                objects,
-                proposer.segmenter().keyOfChunk(proposer.proposals(keys), chunk)));
-        proposer.stages().stream()
-                .flatMap(stage -> stage.results().of(keys, chunk).stream())
-                .filter(result -> !result.hex().equals(objects.hex()))
-                .forEach(all::add);
+        List<StepKey> all = new ArrayList<>(ofFlow(chunk).toList());
+        // Parts store nothing for a chunk, and each key costs a request to the store.
+        if (proposer.stages().stream().noneMatch(stage -> stage.scope() == Scope.PART)) {
+            StepKey objects = proposer.key(keys, chunk);
+            all.add(objects);
+            all.add(proposer.segmenter().keyOfChunk(proposer.proposals(keys), chunk));
+            proposer.stages().stream()
+                    .flatMap(stage -> stage.results().of(keys, chunk).stream())
+                    .filter(result -> !result.hex().equals(objects.hex()))
+                    .forEach(all::add);
+        }
         if (chunk.first() == 0) {
             all.add(keys.shots());
         }
