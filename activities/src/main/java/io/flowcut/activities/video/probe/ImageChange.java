@@ -1,9 +1,5 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.image.PlaneFilter;
-import java.util.Arrays;
-import org.bytedeco.opencv.global.opencv_core;
-import org.bytedeco.opencv.opencv_core.Mat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,35 +66,23 @@ record ImageChange(double moved, double mean) {
             rows = height / CELL;
             bounds = new int[columns * rows];
             products = new Products[bounds.length];
-            byte[] differences = differences();
             for (int row = 0; row < rows; row++) {
-                sumRow(row, differences);
+                sumRow(row);
             }
         }
 
-        /** Absolute differences. Pixels at the border of the image have no gradient, and do not count. */
-        private byte[] differences() {
-            try (Mat first = PlaneFilter.mat(before, width, height, 1);
-                    Mat second = PlaneFilter.mat(after, width, height, 1)) {
-                opencv_core.absdiff(first, second, first);
-                byte[] differences = PlaneFilter.bytes(first);
-                Arrays.fill(differences, 0, width, (byte) 0);
-                Arrays.fill(differences, differences.length - width, differences.length, (byte) 0);
-                for (int left = 0; left < differences.length; left += width) {
-                    differences[left] = 0;
-                    differences[left + width - 1] = 0;
-                }
-                return differences;
-            }
-        }
-
-        private void sumRow(int row, byte[] differences) {
+        /** Pixels at the border of the image have no gradient, and do not count. */
+        private void sumRow(int row) {
+            int top = Math.max(1, CELL * row);
+            int bottom = Math.min(height - 1, CELL * (row + 1));
             for (int column = 0; column < columns; column++) {
-                int corner = CELL * (row * width + column);
+                long inside = (column == 0 ? -1L << Byte.SIZE : -1L)
+                        & (CELL * (column + 1) == width ? -1L >>> Byte.SIZE : -1L);
                 int sum = 0;
                 long bits = 0;
-                for (int y = 0; y < CELL; y++) {
-                    long line = PackedLevels.eight(differences, corner + y * width);
+                for (int i = top * width + CELL * column; i < bottom * width; i += width) {
+                    long line = inside
+                            & PackedLevels.differences(PackedLevels.eight(before, i), PackedLevels.eight(after, i));
                     sum += PackedLevels.sum(line);
                     bits |= line;
                 }

@@ -31,7 +31,10 @@ final class Survey {
     private @Nullable Bars bars;
     private int frames;
 
-    /** Gives the last frame to {@link #pace} and {@link #overlays}. That is half of the work, so it runs on another core where one is free. */
+    /** The last frames, whose motion is not measured yet. */
+    private final List<Grey> waiting = new ArrayList<>();
+
+    /** Gives a batch to {@link #pace} and {@link #overlays}. That is half of the work, so it runs on another core where one is free. */
     private @Nullable ForkJoinTask<?> motion;
 
     Survey() {
@@ -49,15 +52,23 @@ final class Survey {
             bars = new Bars(grey.width(), grey.height());
         }
         bars.add(grey);
-        int number = frames++;
-        awaitMotion();
-        motion = ForkJoinTask.adapt(() -> addMotion(number, grey)).fork();
+        frames++;
+        waiting.add(grey);
+        if (waiting.size() == Grey.BATCH) {
+            beginMotion();
+        }
     }
 
-    private void addMotion(int number, Grey frame) {
-        if (pace.add(frame)) {
-            overlays.add(number, frame);
-        }
+    private void beginMotion() {
+        List<Grey> batch = List.copyOf(waiting);
+        int first = frames - batch.size();
+        waiting.clear();
+        awaitMotion();
+        motion = ForkJoinTask.adapt(() -> addMotion(first, batch)).fork();
+    }
+
+    private void addMotion(int first, List<Grey> batch) {
+        pace.add(batch).stream().forEach(i -> overlays.add(first + i, batch.get(i)));
     }
 
     private void awaitMotion() {
@@ -88,6 +99,7 @@ final class Survey {
      * @param rate of these, a second
      */
     Found finish(View.Layout seen, double rate, FootageConfig settings) {
+        beginMotion();
         awaitMotion();
         LabelledFrames labelled = seen.labelled();
         int[] distinct = repeats.finish();

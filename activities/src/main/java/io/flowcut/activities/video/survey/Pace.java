@@ -1,6 +1,7 @@
 package io.flowcut.activities.video.survey;
 
 import java.util.BitSet;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,13 +45,14 @@ public final class Pace {
     private @Nullable Grey last;
     private int frames;
 
-    /** Takes the next frame, and says whether a step begins with it. */
-    public boolean add(Grey frame) {
-        Grey small = frame.within(SIDE);
-        boolean moved = last == null || hasStepped(last, small);
-        steps.set(frames++, moved);
-        last = moved ? small : last;
-        return moved;
+    /** Takes the next frames, and says with which of them a step begins. */
+    public BitSet add(List<Grey> batch) {
+        for (Grey small : Grey.within(batch, SIDE)) {
+            boolean moved = last == null || hasStepped(last, small);
+            steps.set(frames++, moved);
+            last = moved ? small : last;
+        }
+        return steps.get(frames - batch.size(), frames);
     }
 
     private static boolean hasStepped(Grey before, Grey after) {

@@ -36,4 +36,15 @@ class ImageChangeTest {
         assertThat(ImageChange.meanBetween(scene(0, 0), scene(0, 255)))
                 .isEqualTo(255.0 * 31 * (HEIGHT - 2) / (WIDTH * HEIGHT));
     }
+
+    @Test
+    void theDifferenceOfAnyTwoLevelsIsExactWhateverLiesBesideThem() {
+        for (long one = 0; one < 256; one++) {
+            for (long other = 0; other < 256; other++) {
+                long first = ((one << 8) | other) * 0x0001000100010001L;
+                assertThat(PackedLevels.differences(first, Long.reverseBytes(first)))
+                        .isEqualTo(Math.abs(one - other) * 0x0101010101010101L);
+            }
+        }
+    }
 }
