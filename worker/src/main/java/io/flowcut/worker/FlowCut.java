@@ -40,6 +40,7 @@ public final class FlowCut {
             // Many commands need no cache. One that does asks for it again, and reports this.
         }
         NativeLibraries.skipBuildsForGpus();
+        NativeLibraries.skipChecksOfResidentMemory();
         if (arguments.length > 2 && List.of("label", "predict").contains(arguments[0])) {
             // The first step would wait for them, and a core is free while the command is read.
             NativeLibraries.begin();

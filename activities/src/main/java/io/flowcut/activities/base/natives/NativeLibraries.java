@@ -56,6 +56,14 @@ public final class NativeLibraries {
         System.getProperties().putIfAbsent("org.bytedeco.javacpp.platform.extension", "-cpu");
     }
 
+    /**
+     * Keeps JavaCPP from reading the size of the process from {@code /proc} for every native object, which takes longer than most filters of a small
+     * image. Its limit on the bytes of its own buffers stays. This too holds for the process.
+     */
+    public static void skipChecksOfResidentMemory() {
+        System.getProperties().putIfAbsent("org.bytedeco.javacpp.maxphysicalbytes", "0");
+    }
+
     /** Begins to load OpenBLAS and OpenCV on a thread of its own. Whoever needs them waits for it, and is told how it went. */
     public static void begin() {
         Thread loading = new Thread(() -> Images.LIBRARIES.libraries(), "native libraries");
