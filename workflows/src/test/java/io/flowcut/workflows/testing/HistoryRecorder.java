@@ -102,6 +102,14 @@ class HistoryRecorder {
     }
 
     @Test
+    void videoOfAFixedCameraInThreeParts(TestWorkflowEnvironment environment) throws IOException {
+        steps.frames("v", 600).preferring(CONFIG.with(FixedConfig.WHOLE_VIDEO)).inParts("background");
+        LabellingWorkers workers = LabellingWorkers.start(environment, steps);
+        workers.video("video-parts").labelVideo(videoRequest(CONFIG));
+        write("video-parts", workers.client().fetchHistory("video-parts"));
+    }
+
+    @Test
     void videoThatAModelPredicts(TestWorkflowEnvironment environment) throws IOException {
         videoOfThreeChunks("video-predicted", predicting(CONFIG), environment);
     }

@@ -64,6 +64,11 @@ class ReplayTest {
         assertReplays(name, workflowId);
     }
 
+    @Test
+    void aVideoThatIsLabelledInPartsReplays() throws IOException {
+        assertReplays("video-parts", "video-parts");
+    }
+
     private static void assertReplays(String name, String workflowId) throws IOException {
         WorkflowExecutionHistory history = WorkflowExecutionHistory.fromJson(read(name), workflowId);
         assertThatCode(() -> LabellingWorkers.replay(history)).as(name).doesNotThrowAnyException();
