@@ -116,8 +116,16 @@ public record Plane(int width, int height, byte[] values) {
     }
 
     public Plane halved() {
+        return reduced(new FrameSize(width / 2, height / 2));
+    }
+
+    /** The mean over the area of each new pixel. */
+    public Plane reduced(FrameSize size) {
+        if (size.width() == width && size.height() == height) {
+            return this;
+        }
         try (Mat in = mat()) {
-            return of(PlaneFilter.resize(in, width / 2, height / 2, opencv_imgproc.INTER_AREA));
+            return of(PlaneFilter.resize(in, size.width(), size.height(), opencv_imgproc.INTER_AREA));
         }
     }
 

@@ -3,6 +3,9 @@ package io.flowcut.activities.image;
 import io.flowcut.workflows.video.Box;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBufferInt;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
  * An image in memory.
@@ -14,6 +17,22 @@ public record RgbImage(int width, int height, byte[] pixels) {
         if (width < 1 || height < 1 || pixels.length != 3 * width * height) {
             throw new IllegalArgumentException(
                     "not an image of " + width + "x" + height + ": " + pixels.length + " bytes");
+        }
+    }
+
+    public static RgbImage ofGrey(Plane levels) {
+        try (Mat grey = levels.mat();
+                Mat colours = new Mat()) {
+            opencv_imgproc.cvtColor(grey, colours, opencv_imgproc.COLOR_GRAY2RGB);
+            return new RgbImage(levels.width(), levels.height(), PlaneFilter.bytes(colours));
+        }
+    }
+
+    public Plane green() {
+        try (Mat colours = PlaneFilter.mat(pixels, width, height, 3);
+                Mat green = new Mat()) {
+            opencv_core.extractChannel(colours, green, 1);
+            return Plane.of(green);
         }
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A decoder at a frame of a video file. Moving forward decodes on; moving back, or past the next key frame, seeks to the key frame before and
- * decodes from there. Which frame came out is told by its time stamp; where a seek lands wrong, or time stamps do not rise, decoding starts
+ * decodes from there. Which frame came out is told by its time stamp; where a seek lands wrong, or the stamp is ambiguous, decoding starts
  * again at the beginning. Not thread-safe.
  */
 final class FileCursor implements AutoCloseable {
@@ -21,7 +21,10 @@ final class FileCursor implements AutoCloseable {
 
     private final VideoIndex.File index;
     private final Supplier<VideoDecoder> opener;
+
+    /** Where time stamps are missing or do not rise, as in AVI files with B-frames, it holds until a seek fails. */
     private volatile boolean seekable;
+
     private @Nullable VideoDecoder decoder;
     private int current = NONE;
 
@@ -31,11 +34,14 @@ final class FileCursor implements AutoCloseable {
     /** False where time stamps cannot tell which frames were left out, or once that has led to a wrong frame. */
     private boolean skippable;
 
-    /** @param opener is called by the first move, since it may have to fetch the file */
-    FileCursor(VideoIndex.File index, Supplier<VideoDecoder> opener) {
+    /**
+     * @param damaged whether some packets cannot be decoded, so that only rising time stamps are trusted
+     * @param opener is called by the first move, since it may have to fetch the file
+     */
+    FileCursor(VideoIndex.File index, boolean damaged, Supplier<VideoDecoder> opener) {
         this.index = index;
         this.opener = opener;
-        seekable = index.seekable();
+        seekable = index.seekable() || !damaged;
         skippable = index.seekable();
     }
 
@@ -47,7 +53,9 @@ final class FileCursor implements AutoCloseable {
     VideoDecoder decoder() {
         if (decoder == null) {
             decoder = opener.get();
-            seekable = index.seekable() || decoder.container().isRaw();
+            if (decoder.container().isRaw()) {
+                seekable = true;
+            }
         }
         return decoder;
     }
@@ -75,6 +83,9 @@ final class FileCursor implements AutoCloseable {
         if (seekable && key > 0 && (seek(key, wanted, decoded) || seek(lastKeyAtOrBefore(key - 1), wanted, decoded))) {
             return true;
         }
+        if (key > 0 && !index.seekable()) {
+            seekable = false;
+        }
         close();
         skipping = false;
         return forward(wanted, decoded);
@@ -87,19 +98,36 @@ final class FileCursor implements AutoCloseable {
 
     private boolean seek(int key, int wanted, IntConsumer decoded) {
         current = UNKNOWN;
-        if (key < 0 || !decoder().seek(index.timestamps()[key]) || !decoder().next()) {
+        if (key < 0
+                || frameAt(index.timestamps()[key]) != key
+                || !decoder().seek(index.timestamps()[key])
+                || !decoder().next()) {
             return false;
         }
-        long timestamp = decoder().timestamp();
-        int landed = index.seekable()
-                ? Arrays.binarySearch(index.timestamps(), timestamp)
-                : Longs.lastIndexOf(index.timestamps(), timestamp);
-        if (landed < 0 || landed > wanted) {
+        int landed = frameAt(decoder().timestamp());
+        if (landed < 0 || landed > wanted || !confirms(landed)) {
             return false;
         }
         current = landed;
         decoded.accept(current);
         return forward(wanted, decoded);
+    }
+
+    /** The frame with a time stamp; negative where the stamp does not tell it. */
+    private int frameAt(long timestamp) {
+        if (index.seekable()) {
+            return Arrays.binarySearch(index.timestamps(), timestamp);
+        }
+        int last = Longs.lastIndexOf(index.timestamps(), timestamp);
+        boolean unique = timestamp != Long.MIN_VALUE && last == Longs.indexOf(index.timestamps(), timestamp);
+        return unique || decoder().container().isRaw() ? last : UNKNOWN;
+    }
+
+    /** Stamps that FFmpeg guesses may be shifted after a seek. The key frame would then not be where the index has it. */
+    private boolean confirms(int landed) {
+        return index.seekable()
+                || decoder().container().isRaw()
+                || (decoder().isKeyFrame() && lastKeyAtOrBefore(landed) == landed);
     }
 
     private boolean forward(int wanted, IntConsumer decoded) {

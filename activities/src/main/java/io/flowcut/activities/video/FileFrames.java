@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
@@ -80,16 +81,27 @@ final class FileFrames implements FrameSource {
 
     @Override
     public RgbImage read(int wanted) {
+        try (DecodedFrame frame = decode(wanted)) {
+            return frame.image(converter, size, index.toneMapped(), file.toString());
+        }
+    }
+
+    @Override
+    public Plane green(int wanted) {
+        try (DecodedFrame frame = decode(wanted)) {
+            return frame.green(converter, size, index.toneMapped(), file.toString());
+        }
+    }
+
+    private DecodedFrame decode(int wanted) {
         Objects.checkIndex(wanted, index.frames());
         if (shared.entry().isPresent() && !storage.files().stat(file).equals(shared.entry())) {
             throw changed(file);
         }
         boolean passing = !damaged && pattern.passesThrough(wanted);
-        try (DecodedFrame frame = decoders.read(shared, wanted, passing, () -> new FileCursor(index, this::open))
+        return decoders.read(shared, wanted, passing, () -> new FileCursor(index, damaged, this::open))
                 .orElseThrow(() -> FlowCutException.badInput(
-                        file, "frame " + wanted + " cannot be decoded as it was when the video was probed"))) {
-            return frame.image(converter, size, index.toneMapped(), file.toString());
-        }
+                        file, "frame " + wanted + " cannot be decoded as it was when the video was probed"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.flowcut.activities.video;
 
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
 import org.apache.commons.lang3.StringUtils;
@@ -8,6 +9,11 @@ import org.apache.commons.lang3.StringUtils;
 public interface FrameSource extends AutoCloseable {
     /** @throws FlowCutException of type BadInput when the frame cannot be decoded or has another size */
     RgbImage read(int index);
+
+    /** The green channel of what {@link #read} gives. A monochrome video file has it without a conversion to RGB. */
+    default Plane green(int index) {
+        return read(index).green();
+    }
 
     /** Says that no other reader will want the same frames soon, so that none are kept. */
     default void passThrough() {}

@@ -2,6 +2,7 @@ package io.flowcut.activities.video;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
@@ -47,8 +48,7 @@ public final class RecentFrames {
             @Override
             public RgbImage read(int index) {
                 if (passing) {
-                    source().passThrough();
-                    return source().read(index);
+                    return passed().read(index);
                 }
                 Frame frame = new Frame(video.digest(), index);
                 RgbImage image = images.getIfPresent(frame);
@@ -58,6 +58,16 @@ public final class RecentFrames {
                     images.put(frame, image);
                 }
                 return image;
+            }
+
+            @Override
+            public Plane green(int index) {
+                return passing ? passed().green(index) : read(index).green();
+            }
+
+            private FrameSource passed() {
+                source().passThrough();
+                return source();
             }
         };
     }

@@ -2,6 +2,7 @@ package io.flowcut.activities.video;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Inpainting;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
@@ -45,6 +46,16 @@ public final class ViewFrames implements FrameSource {
             inpainting = new Inpainting(hidden.get(), size);
         }
         return inpainting.process(image);
+    }
+
+    @Override
+    public Plane green(int index) {
+        Box region = view.layout().region();
+        if (view.hidden(index).isPresent() || !size.equals(new FrameSize(region.width(), region.height()))) {
+            return read(index).green();
+        }
+        Plane green = whole.green(view.place(index));
+        return green.all().equals(region) ? green : green.cut(region);
     }
 
     private RgbImage cropped(RgbImage frame) {

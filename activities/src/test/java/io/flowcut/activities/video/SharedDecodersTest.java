@@ -138,4 +138,36 @@ class SharedDecodersTest {
             IntStream.of(5, 2, 0).forEach(chunk -> readChunk(chunk, decoders));
         }
     }
+
+    /** The last frames of such an AVI file have no time stamps, and a seek in MPEG-TS lands between key frames. */
+    @ParameterizedTest
+    @ValueSource(strings = {"avi", "mpegts"})
+    void aFileWithBFramesGivesTheSamePixelsAfterASeekAndIsNotDecodedFromItsStart(String format) throws Exception {
+        probe(TestVideo.mpeg4(format, 96, 80)
+                .withBFrames()
+                .keyEvery(12)
+                .showing(t -> Pictures.moving(96, 80, t / 4, 1, 0))
+                .write(folder.resolve(format.equals("avi") ? "clip.avi" : "clip.ts"), FRAMES));
+        for (int t = FRAMES / 2; t < FRAMES; t++) {
+            try (SharedDecoders decoders = SharedDecoders.unshared();
+                    FrameSource frames = VideoIndex.open(video, storage, Integer.MAX_VALUE, decoders)) {
+                assertThat(frames.read(t).pixels()).as("frame %d", t).isEqualTo(expected.get(t));
+                assertThat(decoders.decoded()).isLessThan(FRAMES / 3);
+            }
+        }
+    }
+
+    @Test
+    void theGreenChannelOfARegionIsThatOfItsImage() throws Exception {
+        film(25);
+        VideoInfo view = new VideoProber(storage)
+                .probe(video.source()
+                        .with(new FootageConfig("", "", 0, "10,20,50,40", "", true, true, false, true, false)))
+                .view();
+        try (FrameSource frames = VideoIndex.open(view, storage)) {
+            assertThat(frames.green(3).width()).isLessThan(video.width());
+            assertThat(frames.green(3).values())
+                    .isEqualTo(frames.read(3).green().values());
+        }
+    }
 }

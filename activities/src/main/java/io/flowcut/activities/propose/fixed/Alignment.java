@@ -61,7 +61,7 @@ final class Alignment {
     /** Whether most corners are where the last pose has them. This spares nearly all frames the search. */
     private boolean holds(Plane frame, double gain) {
         int inPlace = 0;
-        for (int i = 0; i < corners.length; i += 2) {
+        for (int i = 0; i < corners.length && inPlace <= corners.length / 4; i += 2) {
             inPlace += shiftAt((int) corners[i], (int) corners[i + 1], frame, gain) < LEAST_SHIFT ? 1 : 0;
         }
         return inPlace > corners.length / 4;

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.shots.VideoKeys;
@@ -17,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** Stores the objects of one part of a video: for each frame, final masks of the view's size with their embeddings. No part waits for another. */
@@ -59,15 +57,11 @@ record FixedFinder(Host host, VideoKeys keys) {
         Arrays.setAll(frames, t -> new FrameObjects(part.first() + t, size.width(), size.height(), List.of()));
         try (FrameSource source = host.videos().apply(view)) {
             source.passThrough();
-            IntFunction<RgbImage> read = t -> {
-                done.accept(0);
-                return source.read(t);
-            };
             for (FrameRange shot : camera.chosen()) {
                 int first = Math.max(part.first(), shot.first());
                 int end = Math.min(part.end(), shot.end());
                 if (first < end) {
-                    new FixedPart(camera.scene(shot), shot, size, count, movingOnly, read)
+                    new FixedPart(camera.scene(shot), shot, size, count, movingOnly, source, () -> done.accept(0))
                             .process(new FrameRange(first, end))
                             .forEach(found -> frames[found.frame() - part.first()] = found);
                 }

@@ -1,7 +1,6 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Rle;
@@ -9,17 +8,18 @@ import io.flowcut.activities.track.Blob;
 import io.flowcut.activities.track.BlobSeparation;
 import io.flowcut.activities.track.BlobSeparation.Sighting;
 import io.flowcut.activities.track.ObjectCount;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Finds the objects in some frames of a shot. It needs the shot's {@link Scene}, and nothing of the frames before.
  *
- * @param read gives a frame of the video, which has the size {@code frame}
+ * @param video its frames have the size {@code frame}
+ * @param alive is run for each frame that is read
  */
 record FixedPart(
         Scene scene,
@@ -27,7 +27,8 @@ record FixedPart(
         FrameSize frame,
         ObjectCount count,
         boolean movingOnly,
-        IntFunction<RgbImage> read) {
+        FrameSource video,
+        Runnable alive) {
     /** The scores of masks: of one at the threshold, and of one that is so many times above it. */
     private static final double FAINTEST = 0.6;
 
@@ -104,8 +105,9 @@ record FixedPart(
     }
 
     private PlanarImage reduced(int index) {
+        alive.run();
         return PlanarImage.of(
-                read.apply(index), scene.size(), scene.background().image().channels() == 1);
+                video, index, scene.size(), scene.background().image().channels() == 1);
     }
 
     private Rle mask(Blob blob) {

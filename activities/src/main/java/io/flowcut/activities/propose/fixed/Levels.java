@@ -32,7 +32,7 @@ record Levels(double contrast, Grid noise, int smoothing, double least) {
     private static final double OF_CONTRAST = 0.15;
 
     /** An object exceeds the threshold somewhere by this factor. */
-    static final double STRONG = 2;
+    static final int STRONG = 2;
 
     /** The quantile of the differences that the noise is measured at, which is low since objects may be many, and its value for a deviation of 1. */
     private static final double QUANTILE = 0.4;

@@ -9,6 +9,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.track.Blob;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,8 +31,7 @@ record PlanarImage(List<Plane> planes) {
 
     /** @param grey whether the green channel stands for all */
     static PlanarImage of(RgbImage image, FrameSize size, boolean grey) {
-        NativeLibraries.load();
-        opencv_core.setNumThreads(1);
+        loadOpenCv();
         List<Plane> planes = new ArrayList<>();
         try (Mat colours = PlaneFilter.mat(image.pixels(), image.width(), image.height(), CHANNELS)) {
             for (int channel : grey ? List.of(1) : List.of(0, 1, 2)) {
@@ -43,6 +43,17 @@ record PlanarImage(List<Plane> planes) {
             }
         }
         return new PlanarImage(planes);
+    }
+
+    /** The same for a frame of a video, of which only the channels that are needed are read. */
+    static PlanarImage of(FrameSource frames, int index, FrameSize size, boolean grey) {
+        loadOpenCv();
+        return grey ? new PlanarImage(List.of(frames.green(index).reduced(size))) : of(frames.read(index), size, grey);
+    }
+
+    private static void loadOpenCv() {
+        NativeLibraries.load();
+        opencv_core.setNumThreads(1);
     }
 
     /** An image with as many channels as this one. */

@@ -2,9 +2,11 @@ package io.flowcut.activities.video.decode;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.function.Supplier;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +57,19 @@ public final class DecodedFrame implements AutoCloseable {
      * @param file what messages call its video
      */
     public RgbImage image(FrameConverter converter, FrameSize size, boolean toneMapped, String file) {
+        return orientation.apply(converted(file, () -> converter.convert(frame, size.turned(orientation), toneMapped)));
+    }
+
+    /** The green channel of its {@link #image}. */
+    public Plane green(FrameConverter converter, FrameSize size, boolean toneMapped, String file) {
+        FrameSize stored = size.turned(orientation);
+        Plane green = converted(file, () -> converter.green(frame, stored, toneMapped));
+        return new Plane(size.width(), size.height(), orientation.apply(green.values(), stored, 1));
+    }
+
+    private static <T> T converted(String file, Supplier<T> conversion) {
         try {
-            return orientation.apply(converter.convert(frame, size.turned(orientation), toneMapped));
+            return conversion.get();
         } catch (IllegalStateException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": " + e.getMessage(), e);
         }

@@ -1,10 +1,12 @@
 package io.flowcut.activities.video.decode;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import java.util.Set;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
@@ -51,6 +53,23 @@ public final class FrameConverter implements AutoCloseable {
      * @throws IllegalStateException when FFmpeg cannot convert this pixel format
      */
     RgbImage convert(AVFrame frame, FrameSize size, boolean toneMapped) {
+        return monochrome(frame, size).map(RgbImage::ofGrey).orElseGet(() -> inColour(frame, size, toneMapped));
+    }
+
+    /** The green channel of what {@link #convert} gives. */
+    Plane green(AVFrame frame, FrameSize size, boolean toneMapped) {
+        return monochrome(frame, size)
+                .orElseGet(() -> inColour(frame, size, toneMapped).green());
+    }
+
+    private static Optional<Plane> monochrome(AVFrame frame, FrameSize size) {
+        boolean unscaled = size.width() == frame.width() && size.height() == frame.height();
+        return unscaled && planesAreExact(frame, size) && ToneMap.of(frame).isEmpty()
+                ? Monochrome.levels(frame, isFullRange(frame, avutil.av_pix_fmt_desc_get(frame.format())))
+                : Optional.empty();
+    }
+
+    private RgbImage inColour(AVFrame frame, FrameSize size, boolean toneMapped) {
         ToneMap hdr = ToneMap.of(frame).filter(any -> toneMapped).orElse(null);
         return hdr == null && planesAreExact(frame, size) ? fromPlanes(frame, size) : packed(frame, size, hdr);
     }

@@ -47,6 +47,9 @@ public final class VideoContainer implements AutoCloseable {
     private boolean raw;
     private long packets;
 
+    /** A seek in MPEG-TS lands on any packet, and some decoders make wrong frames of those before the next key frame. */
+    private boolean awaitsKeyFrame;
+
     /**
      * @param file what messages call it
      * @param codecs those that FFmpeg may decode to learn about the streams
@@ -129,7 +132,9 @@ public final class VideoContainer implements AutoCloseable {
     /** Reads the next packet of the video; false at the end. */
     public boolean read(AVPacket packet) {
         while (avformat.av_read_frame(container, packet) >= 0) {
-            if (packet.stream_index() == stream) {
+            boolean usable = !awaitsKeyFrame || (packet.flags() & avcodec.AV_PKT_FLAG_KEY) != 0;
+            if (packet.stream_index() == stream && usable) {
+                awaitsKeyFrame = false;
                 if (raw) {
                     packet.pts(packets).dts(packets);
                     packets++;
@@ -144,6 +149,7 @@ public final class VideoContainer implements AutoCloseable {
     /** Goes to a key frame at or before a time stamp, as {@link #read} gives them; false when that fails. */
     boolean seek(long timestamp) {
         if (!raw) {
+            awaitsKeyFrame = true;
             return avformat.av_seek_frame(container, stream, timestamp, avformat.AVSEEK_FLAG_BACKWARD) >= 0;
         }
         // Packets are split, not decoded, on the way, which takes a hundredth of the time.

@@ -91,8 +91,8 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
 
     /** By track and frame, what the tracker makes of the objects that are found. */
     Map<Integer, NavigableMap<Integer, TrackMask>> tracks(ObjectCount count, boolean movingOnly) {
-        FixedPart finder =
-                new FixedPart(Scene.of(shot(), SIZE, this::read), shot(), SIZE, count, movingOnly, this::read);
+        FixedPart finder = new FixedPart(
+                Scene.of(shot(), SIZE, this::read), shot(), SIZE, count, movingOnly, this::read, () -> {});
         List<FrameObjects> objects = new ArrayList<>();
         ChunkConfig parts = ChunkConfig.DEFAULT.parts(frames);
         for (int part = 0; part < parts.chunks(frames); part++) {

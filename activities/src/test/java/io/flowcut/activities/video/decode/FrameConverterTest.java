@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.global.avutil;
+import org.bytedeco.javacpp.Pointer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameConverterTest {
     private static final int WIDTH = 67;
@@ -81,6 +84,44 @@ class FrameConverterTest {
             } finally {
                 avutil.av_frame_free(frame);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"yuv420p", "yuvj420p", "yuv422p", "yuvj422p", "yuv444p", "yuvj444p"})
+    void aMonochromeFrameHasTheLevelsOfTheGeneralConversionAndOneColouredPixelIsKept(String format) {
+        avutil.av_log_set_level(avutil.AV_LOG_QUIET);
+        FrameSize size = new FrameSize(WIDTH, HEIGHT + 1);
+        AVFrame frame = avutil.av_frame_alloc()
+                .width(size.width())
+                .height(size.height())
+                .format(avutil.av_get_pix_fmt(format));
+        try {
+            assertThat(avutil.av_frame_get_buffer(frame, 0)).isZero();
+            Pointer.memset(frame.buf(0).data(), 128, frame.buf(0).size());
+            for (long i = 0; i < size.width() * (long) size.height(); i++) {
+                frame.data(0).put(i / WIDTH * frame.linesize(0) + i % WIDTH, (byte) i);
+            }
+            assertThat(Monochrome.levels(frame, true)).isPresent();
+            for (int range = 0; range < avutil.AVCOL_RANGE_NB; range++) {
+                assertConvertsAsInGeneral(frame.color_range(range).colorspace(avutil.AVCOL_SPC_UNSPECIFIED), size);
+                assertConvertsAsInGeneral(frame.colorspace(avutil.AVCOL_SPC_BT709), size);
+            }
+
+            frame.data(2).put(format.contains("444") ? WIDTH - 1 : WIDTH / 2, (byte) 100);
+            assertConvertsAsInGeneral(frame, size);
+        } finally {
+            avutil.av_frame_free(frame);
+        }
+    }
+
+    private static void assertConvertsAsInGeneral(AVFrame frame, FrameSize size) {
+        try (FrameConverter converter = new FrameConverter()) {
+            RgbImage expected = converter.packed(frame, size, null);
+            assertThat(Arrays.mismatch(converter.convert(frame, size, false).pixels(), expected.pixels()))
+                    .isEqualTo(-1);
+            assertThat(converter.green(frame, size, false).values())
+                    .isEqualTo(expected.green().values());
         }
     }
 }
