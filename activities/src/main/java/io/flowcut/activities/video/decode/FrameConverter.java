@@ -63,8 +63,9 @@ public final class FrameConverter implements AutoCloseable {
     }
 
     private static Optional<Plane> monochrome(AVFrame frame, FrameSize size) {
-        boolean unscaled = size.width() == frame.width() && size.height() == frame.height();
-        return unscaled && planesAreExact(frame, size) && ToneMap.of(frame).isEmpty()
+        return hasSize(frame, size)
+                        && planesAreExact(frame, size)
+                        && ToneMap.of(frame).isEmpty()
                 ? Monochrome.levels(frame, isFullRange(frame, avutil.av_pix_fmt_desc_get(frame.format())))
                 : Optional.empty();
     }
@@ -130,6 +131,20 @@ public final class FrameConverter implements AutoCloseable {
 
     /** The luma of a frame at a size with even sides, and below it both planes of chroma at half that size, side by side. */
     public byte[] yuv420(AVFrame frame, FrameSize size) {
+        // FFmpeg merely copies 4:2:0, and changes the range of JPEG's formats.
+        boolean chromaAlone = hasSize(frame, size)
+                && (frame.format() == avutil.AV_PIX_FMT_YUV422P || frame.format() == avutil.AV_PIX_FMT_YUV444P);
+        return chromaAlone
+                ? Monochrome.yuv420(frame).orElseGet(() -> scaledYuv420(frame, size))
+                : scaledYuv420(frame, size);
+    }
+
+    private static boolean hasSize(AVFrame frame, FrameSize size) {
+        return size.width() == frame.width() && size.height() == frame.height();
+    }
+
+    /** The same for any frame. */
+    byte[] scaledYuv420(AVFrame frame, FrameSize size) {
         int width = size.width();
         int height = size.height();
         scale(prepare(frame, size, avutil.AV_PIX_FMT_YUV420P, swscale.SWS_AREA), frame, width, height, 3);

@@ -1,10 +1,12 @@
 package io.flowcut.activities.video.decode;
 
 import io.flowcut.activities.image.Plane;
+import java.util.Arrays;
 import java.util.Optional;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
 import org.bytedeco.ffmpeg.global.avutil;
+import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.opencv_core.Mat;
 
@@ -28,8 +30,7 @@ final class Monochrome {
      * @param frame planar YUV of 8 bits
      */
     static Optional<Plane> levels(AVFrame frame, boolean fullRange) {
-        // OpenCV cannot address rows that are stored from the bottom up.
-        if (frame.linesize(0) < 0 || !isNeutral(frame, 1) || !isNeutral(frame, 2)) {
+        if (!appliesTo(frame)) {
             return Optional.empty();
         }
         try (Mat luma = plane(frame, 0, frame.width(), frame.height());
@@ -37,6 +38,28 @@ final class Monochrome {
             luma.convertTo(levels, -1, fullRange ? 1 : GAIN, fullRange ? 0 : -BLACK * GAIN);
             return Optional.of(Plane.of(levels));
         }
+    }
+
+    /** The luma of such a frame as it is stored, followed by half as many levels of chroma. */
+    static Optional<byte[]> yuv420(AVFrame frame) {
+        if (!appliesTo(frame)) {
+            return Optional.empty();
+        }
+        int width = frame.width();
+        int height = frame.height();
+        long stride = frame.linesize(0);
+        byte[] levels = new byte[width * height * 3 / 2];
+        BytePointer luma = frame.data(0);
+        for (int y = 0; y < height; y++) {
+            luma.position(y * stride).get(levels, y * width, width);
+        }
+        Arrays.fill(levels, width * height, levels.length, (byte) NEUTRAL);
+        return Optional.of(levels);
+    }
+
+    private static boolean appliesTo(AVFrame frame) {
+        // OpenCV cannot address rows that are stored from the bottom up.
+        return frame.linesize(0) > 0 && isNeutral(frame, 1) && isNeutral(frame, 2);
     }
 
     private static boolean isNeutral(AVFrame frame, int index) {

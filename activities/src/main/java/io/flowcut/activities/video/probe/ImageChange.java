@@ -81,10 +81,14 @@ record ImageChange(double moved, double mean) {
                 int sum = 0;
                 long bits = 0;
                 for (int i = top * width + CELL * column; i < bottom * width; i += width) {
-                    long line = inside
-                            & PackedLevels.differences(PackedLevels.eight(before, i), PackedLevels.eight(after, i));
-                    sum += PackedLevels.sum(line);
-                    bits |= line;
+                    long first = PackedLevels.eight(before, i);
+                    long second = PackedLevels.eight(after, i);
+                    // Compression repeats most pixels of a fixed camera exactly.
+                    if (first != second) {
+                        long line = inside & PackedLevels.differences(first, second);
+                        sum += PackedLevels.sum(line);
+                        bits |= line;
+                    }
                 }
                 bounds[row * columns + column] = sum * PackedLevels.ceiling(bits);
                 difference += sum;

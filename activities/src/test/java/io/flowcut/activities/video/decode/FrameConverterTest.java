@@ -110,6 +110,13 @@ class FrameConverterTest {
 
             frame.data(2).put(format.contains("444") ? WIDTH - 1 : WIDTH / 2, (byte) 100);
             assertConvertsAsInGeneral(frame, size);
+
+            // An even width, which leaves the coloured pixel out.
+            FrameSize even = new FrameSize(WIDTH - 1, size.height());
+            try (FrameConverter converter = new FrameConverter()) {
+                assertThat(converter.yuv420(frame.width(even.width()), even))
+                        .isEqualTo(converter.scaledYuv420(frame, even));
+            }
         } finally {
             avutil.av_frame_free(frame);
         }
