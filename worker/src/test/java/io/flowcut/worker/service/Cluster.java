@@ -13,6 +13,7 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.api.history.v1.ActivityTaskStartedEventAttributes;
 import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.api.workflow.v1.PendingActivityInfo;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowStub;
 import java.io.IOException;
@@ -186,15 +187,52 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until a worker runs a step of this type for a video of a job. */
     void awaitRunning(String job, String video, String type) throws InterruptedException {
-        while (client.fetchHistory(job).getEvents().stream()
-                .noneMatch(HistoryEvent::hasChildWorkflowExecutionStartedEventAttributes)) {
-            Thread.sleep(20);
-        }
-        WorkflowStub workflow = client.newUntypedWorkflowStub(WorkflowIds.video(job, video));
+        WorkflowStub workflow = awaitVideo(job, video);
         while (workflow.describe().getRawDescription().getPendingActivitiesList().stream()
                 .noneMatch(step -> step.getActivityType().getName().equals(type) && step.hasLastHeartbeatTime())) {
             Thread.sleep(20);
         }
+    }
+
+    private WorkflowStub awaitVideo(String job, String video) throws InterruptedException {
+        while (client.fetchHistory(job).getEvents().stream()
+                .noneMatch(HistoryEvent::hasChildWorkflowExecutionStartedEventAttributes)) {
+            Thread.sleep(20);
+        }
+        return client.newUntypedWorkflowStub(WorkflowIds.video(job, video));
+    }
+
+    /** Waits until a worker is running its second step of this type for a video, and returns it. */
+    ProgramProcess awaitSecondStep(String job, String video, String type) throws InterruptedException {
+        WorkflowStub workflow = awaitVideo(job, video);
+        Map<String, String> firstSteps = new LinkedHashMap<>();
+        while (open(job)) {
+            for (PendingActivityInfo step :
+                    workflow.describe().getRawDescription().getPendingActivitiesList()) {
+                String identity = step.getLastWorkerIdentity();
+                if (step.getActivityType().getName().equals(type)
+                        && !identity.isEmpty()
+                        && !firstSteps
+                                .computeIfAbsent(identity, any -> step.getActivityId())
+                                .equals(step.getActivityId())) {
+                    return workers.stream()
+                            .filter(worker -> identity.startsWith(worker.pid() + "@"))
+                            .findFirst()
+                            .orElseThrow();
+                }
+            }
+            Thread.sleep(20);
+        }
+        throw new AssertionError("no worker ran " + type + " twice");
+    }
+
+    /** Whether a step of a video timed out, as it does when its worker is lost. */
+    boolean lostAStep(String job, String video) {
+        return client.fetchHistory(WorkflowIds.video(job, video)).getEvents().stream()
+                .anyMatch(event -> event.hasActivityTaskTimedOutEventAttributes()
+                        || event.getActivityTaskStartedEventAttributes()
+                                .getLastFailure()
+                                .hasTimeoutFailureInfo());
     }
 
     /** Whether a job has not ended, by the service's own word: no worker is asked. */

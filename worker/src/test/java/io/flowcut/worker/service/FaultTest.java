@@ -3,18 +3,22 @@ package io.flowcut.worker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.testing.SmallDisk;
+import io.flowcut.activities.video.TestVideo;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.run.Outputs;
+import java.awt.geom.Point2D;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +60,9 @@ class FaultTest {
 
     /** Objects that are damaged. */
     private static final int DAMAGED = 4;
+
+    /** The side of the frames of the fixed camera, in pixels. */
+    private static final int ARENA = 128;
 
     @TempDir
     static Path shared;
@@ -126,6 +133,53 @@ class FaultTest {
                     .extracting(Cluster.FlowStep::attempt)
                     .containsOnly(1);
         }
+    }
+
+    @Test
+    void thePartsOfAFixedCameraOnTwoWorkersOfWhichOneIsKilledGiveTheLabelsOfALocalRun() throws Exception {
+        int fourParts = 900;
+        Path video = TestVideo.mpeg4("avi", ARENA, ARENA)
+                .withBFrames()
+                .keyEvery(50)
+                .showing(FaultTest::twoAnimals)
+                .write(folder.resolve("arena.avi"), fourParts);
+        Path local = folder.resolve("local");
+        try (Cluster cluster = new Cluster(server, folder)) {
+            List<ProgramProcess> workers = List.of(cluster.beginWorker(), cluster.beginWorker());
+            for (ProgramProcess worker : workers) {
+                worker.await("worker ready");
+            }
+            String job = cluster.submit(video);
+            cluster.awaitSecondStep(job, "arena", "RunStage").kill();
+            // The service needs some seconds to notice the loss.
+            Cluster.Run alone = Cluster.run(
+                    Map.of("FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch").toString()),
+                    Cluster.quick("label", video.toString(), "--out", local.toString(), "--name", "t"));
+            Cluster.Run result = cluster.result(job);
+
+            assertThat(alone.exitCode()).as(alone.err()).isZero();
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(cluster.lostAStep(job, "arena")).isTrue();
+            assertThat(local.resolve("run.json")).content().contains("\"background\"");
+            assertThat(local.resolve("annotations.json")).content().contains("\"counts\"");
+            assertThat(Outputs.labelDigests(cluster.out()))
+                    .hasSize(fourParts + 2)
+                    .isEqualTo(Outputs.labelDigests(local));
+        }
+    }
+
+    /** Two dark discs whose paths cross on a light floor. */
+    private static RgbImage twoAnimals(int frame) {
+        int across = ARENA / 2 + (int) (50 * Math.sin(frame / 11.0));
+        int down = ARENA / 2 + (int) (50 * Math.cos(frame / 13.0));
+        byte[] pixels = new byte[3 * ARENA * ARENA];
+        for (int i = 0; i < ARENA * ARENA; i++) {
+            int x = i % ARENA;
+            int y = i / ARENA;
+            boolean animal = Point2D.distance(x, y, across, down) < 6 || Point2D.distance(x, y, down, across) < 6;
+            Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) (animal ? 40 : 200));
+        }
+        return new RgbImage(ARENA, ARENA, pixels);
     }
 
     @Test
