@@ -1,5 +1,7 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.workflows.video.VideoSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -363,6 +365,16 @@ class FootageTest {
     }
 
     @Test
+void theGreenChannelOfAMirroredViewIsMirroredToo() throws Exception {
+ VideoSource source = probe(video(4, t -> scene(WIDTH, HEIGHT, 4 * t)), "").source();
+ VideoInfo mirrored = new VideoProber(storage).probe(source.with(source.settings().inMirror()));
+
+ try (FrameSource frames = VideoIndex.open(mirrored.view(), storage)) {
+  assertThat(frames.green(1).values()).isEqualTo(frames.read(1).green().values());
+ }
+}
+
+@Test
     void whatIsFoundInAMirroredViewComesBackToItsPlaceWithoutTheIgnoredPixels() throws Exception {
         VideoInfo plain =
                 probe(video(4, t -> scene(WIDTH, HEIGHT, 4 * t)), "'region': '20,0,200,100', 'ignore': '20,0,10,50'");
