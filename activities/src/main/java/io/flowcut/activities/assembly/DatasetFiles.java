@@ -23,7 +23,8 @@ final class DatasetFiles {
         if (!files.isFile(place)) {
             return !isOutput(files, place) && hasLabelFile(files, place);
         }
-        if (Set.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS).contains(place.name())
+        if (Set.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS, OutputNames.PACKED)
+                        .contains(place.name())
                 && isOutput(files, place.parent())) {
             // Its pseudo-labels would pass for ground truth.
             throw FlowCutException.badInput(place, "is a part of an output of flowcut label; name its folder");
@@ -32,7 +33,7 @@ final class DatasetFiles {
     }
 
     private static boolean isOutput(FileSystem files, Location folder) {
-        return Stream.of(OutputNames.SUMMARY, OutputNames.SEGMENTS)
+        return Stream.of(OutputNames.SUMMARY, OutputNames.SEGMENTS, OutputNames.PACKED)
                 .anyMatch(name -> files.stat(folder.resolve(name)).isPresent());
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * objects as "annotations" in the same order, so two readers go through it side by side. Its digest is checked before, so
  * it is what {@code flowcut label} wrote. Not thread-safe.
  */
-final class SegmentFile implements AutoCloseable {
+final class SegmentFile implements SegmentSource {
     private static final String FILE = OutputNames.SEGMENTS;
 
     private final LabelFiles files;
@@ -68,13 +68,13 @@ final class SegmentFile implements AutoCloseable {
         return YouTubeVisWriter.ELEMENTS.readerFor(type).at(array).readValues(files.open(folder, FILE));
     }
 
-    /** The names of the classes, in the order of their numbers. */
-    List<String> classes() {
+    @Override
+    public List<String> classes() {
         return List.copyOf(classes.values());
     }
 
-    /** The next segment; empty after the last. */
-    Optional<Entry> next() {
+    @Override
+    public Optional<Entry> next() {
         try {
             if (!videos.hasNextValue()) {
                 return Optional.empty();

@@ -76,8 +76,8 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
         SegmentFilter filter =
                 new SegmentFilter(request.config(), run.labelledBy().has(Provenance.Source.PROMPTS));
         Dropped dropped = Dropped.NONE;
-        try (SegmentFile file =
-                        new SegmentFile(files, request.labels(), run.digests().segments());
+        try (SegmentSource file = SegmentSource.open(
+                        files, request.labels(), run.digests().segments());
                 SelectionWriter writer = new SelectionWriter(store, run.labelledBy())) {
             Optional<SegmentFile.Entry> next = file.next();
             while (next.isPresent() || !waiting.isEmpty()) {

@@ -2,13 +2,13 @@ package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.packed.PackedFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads annotations.json of a labelling run, one video at a time. */
+/** Reads the tracks of a labelling run, one video at a time. */
 record TrackFile(LabelledDataset dataset, Map<Integer, String> classes, Map<String, LabelledVideo> videos) {
 
     /**
@@ -37,16 +37,12 @@ record TrackFile(LabelledDataset dataset, Map<Integer, String> classes, Map<Stri
      * @param copies takes the file if it lies in S3
      */
     static Optional<TrackFile> open(LabelFiles files, String folder, @Nullable String digest, Path copies) {
-        Location file = Location.of(folder).resolve(OutputNames.ANNOTATIONS);
+        Location file = new PackedFolder(files.files(), Location.of(folder)).labelFile();
         if (files.files().stat(file).isEmpty()
                 || !files.digest(folder, file.name()).equals(digest)) {
             return Optional.empty();
         }
-        Path local = file.path().orElse(copies.resolve(file.name()));
-        if (file.path().isEmpty()) {
-            files.files().copy(file, Location.of(local));
-        }
-        LabelledDataset dataset = DatasetFinder.open(local);
+        LabelledDataset dataset = DatasetFinder.openOutput(files.files(), Location.of(folder), copies);
         Map<String, LabelledVideo> videos = new HashMap<>();
         dataset.videos().forEach(video -> videos.put(video.name(), video));
         return Optional.of(new TrackFile(dataset, dataset.categoryNames(), videos));

@@ -402,6 +402,14 @@ public final class CheckedTracks {
         return corrected != null && corrected.names().containsKey(track);
     }
 
+    /** The numbers of all these tracks of a video, ascending. */
+    public List<Integer> checkedTracks(VideoInfo video) {
+        Applied corrected = applied.get(video.source().videoId());
+        return corrected == null
+                ? List.of()
+                : corrected.names().keySet().stream().sorted().toList();
+    }
+
     /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */
     private void recognise(VideoResult video) {
         String id = video.videoId();

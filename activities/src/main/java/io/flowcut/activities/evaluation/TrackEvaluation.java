@@ -114,7 +114,9 @@ public final class TrackEvaluation {
      *     tracks, or a file cannot be read
      */
     public static Result of(Path truth, Path found) {
-        return of(truth, Optional.empty(), found);
+        try (Predictions predictions = new Predictions()) {
+            return of(truth, Optional.empty(), predictions.masksOfVideo(found));
+        }
     }
 
     /** @param ignored folder of masks of the places that do not count, for some of the frames */

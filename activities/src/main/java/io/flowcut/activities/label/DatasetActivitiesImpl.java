@@ -12,6 +12,7 @@ import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -57,10 +58,17 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
     public StepStats exportMasks(ExportRequest request) {
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+                if (request.config().dataset().packed()) {
+                    // A loss that shows now makes the workflow label this video again. In the assembly it would fail
+                    // the job.
+                    store.verify(request.video().tracks());
+                    return StepStats.timed("export", time.seconds());
+                }
                 MatchingConfig matching = request.config().matching();
                 VideoResult video =
                         CheckedTracks.applyQuickly(outputs, request.output(), request.video(), matching, store);
-                new MaskExport(store, names).process(video, new OutputFolder(outputs, request.output()), progress);
+                new MaskExport(store, names)
+                        .resume(progress.task(), video, new OutputFolder(outputs, request.output()), progress);
                 return StepStats.timed("export", time.seconds());
             }
         });
@@ -72,8 +80,17 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 OutputFolder output = new OutputFolder(outputs, request.output());
                 CheckedTracks checked = new CheckedTracks(outputs, request.output(), store, request.outcomes());
-                DatasetResult result = new DatasetAssembly(store, names).process(request, output, checked, progress);
-                completeMasks(request, result, output, checked, progress);
+                PackedFolder packed = new PackedFolder(outputs, Location.of(request.output()));
+                // A first attempt writes all parts, so that labelling again repairs a damaged one.
+                Set<String> finished = progress.attempt() > 1 ? packed.parts() : Set.of();
+                DatasetResult result =
+                        new DatasetAssembly(store, names).reusing(finished).process(request, output, checked, progress);
+                if (request.config().dataset().packed()) {
+                    packed.removeEarlierLabels();
+                } else {
+                    completeMasks(request, result, output, checked, progress);
+                    packed.remove();
+                }
                 return result.after(StepStats.timed("assemble", time.seconds()));
             }
         });

@@ -10,9 +10,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
-import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.objects.RecentMasks;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -31,7 +29,6 @@ import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -43,16 +40,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Puts annotations.json and segments.json together from the artifacts of all videos, one video at a time. Both appear
- * only when both are complete; when anything fails, those of an earlier run stay.
+ * Puts the labels together from the artifacts of all videos, one video at a time: annotations.json and segments.json, or the
+ * packed layout. They appear only when they are complete; when anything fails, those of an earlier run stay.
  */
 public final class DatasetAssembly {
     private final ArtifactStore store;
     private final FrameNames names;
     private final long wholeBytes;
+    private final Set<String> finishedParts = new HashSet<>();
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
         this(store, names, VideoParts.EARLIER_HEAP);
@@ -63,6 +60,12 @@ public final class DatasetAssembly {
         this.wholeBytes = wholeBytes;
         this.store = store;
         this.names = names;
+    }
+
+    /** Leaves out the parts of the packed layout that have these paths, since they are written already. */
+    public DatasetAssembly reusing(Set<String> parts) {
+        finishedParts.addAll(parts);
+        return this;
     }
 
     /** Writes a dataset whose labels were made as the configuration says. */
@@ -87,9 +90,14 @@ public final class DatasetAssembly {
         ArtifactRef corrected = checked.applyToAll(request.config().matching());
         Outcomes outcomes = new Outcomes(store);
         DatasetTotals totals = new DatasetTotals();
-        outcomes.from(0, corrected).forEach(totals::add);
+        outcomes.from(0, corrected).forEach(outcome -> {
+            totals.add(outcome);
+            if (!request.config().dataset().packed()) {
+                outcome.result().ifPresent(totals::warnOfHiddenTracks);
+            }
+        });
         totals.requireLabelled(request.name());
-        Entries entries = new Entries(outcomes.labelled(corrected), checked, totals, progress);
+        Iterable<VideoResult> videos = outcomes.labelled(corrected);
         checked.write();
         checked.unapplied().forEach(totals::warnFirst);
         output.tidy("");
@@ -98,23 +106,15 @@ public final class DatasetAssembly {
                 .map(naming -> checked.classesAfter(
                         totals.classes(store), request.config().classes().keepUnnamed()))
                 .orElseGet(checked::classes);
-        MessageDigest digest = Sha256.begin();
+        String method =
+                totals.hasPrompts() ? Provenance.of(labelledBy).withPrompts().toString() : labelledBy;
+        LabelHeader header = new LabelHeader(request.name(), method, namedBy, classes);
         String labels;
-        try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
-                FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
-            String name = request.name();
-            String method = totals.hasPrompts()
-                    ? Provenance.of(labelledBy).withPrompts().toString()
-                    : labelledBy;
-            OutputStream tracks = new DigestOutputStream(annotations.stream(), digest);
-            entries.writeAnnotations(
-                    new YouTubeVisWriter(tracks, "FlowCut labels of " + name, method, namedBy, classes));
-            OutputStream pairs = new DigestOutputStream(segments.stream(), digest);
-            entries.writeSegments(new YouTubeVisWriter(pairs, "FlowCut segments of " + name, method, namedBy, classes));
-            labels = Sha256.finish(digest);
-            output.deleteSummaryOfOtherLabels(labels);
-            segments.commit();
-            annotations.commit();
+        try {
+            labels = request.config().dataset().packed()
+                    ? new PackedAssembly(store, names, checked, PackedAssembly.Sizes.STANDARD, progress)
+                            .write(header, videos, output, finishedParts, totals)
+                    : new Entries(videos, checked, totals, progress).write(header, output);
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof IOException ? e : Objects.requireNonNull(e.getCause());
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);
@@ -139,6 +139,21 @@ public final class DatasetAssembly {
             this.totals = totals;
             this.progress = progress;
             written = progress.tally("entries written");
+        }
+
+        /** Returns the digest of both files. */
+        String write(LabelHeader header, OutputFolder output) throws IOException {
+            MessageDigest digest = Sha256.begin();
+            try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
+                    FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
+                writeAnnotations(header.begin("labels", new DigestOutputStream(annotations.stream(), digest)));
+                writeSegments(header.begin("segments", new DigestOutputStream(segments.stream(), digest)));
+                String labels = Sha256.finish(digest);
+                output.deleteSummaryOfOtherLabels(labels);
+                segments.commit();
+                annotations.commit();
+                return labels;
+            }
         }
 
         void writeAnnotations(YouTubeVisWriter writer) throws IOException {
@@ -175,7 +190,7 @@ public final class DatasetAssembly {
                         }
                         boolean byPerson = checked.isChecked(info, track.id()) || VideoTracks.isGiven(info, track);
                         writeTrack(track, before, ranges, byPerson, writer);
-                        totals.countTrack(track.className());
+                        totals.countTracks(track.className(), 1);
                         written.finished(0);
                     });
                     number += ranges.size();
@@ -226,8 +241,8 @@ public final class DatasetAssembly {
                 for (VideoResult video : videos) {
                     RecentMasks masks =
                             new RecentMasks(video.info().width(), video.info().height());
-                    try (JsonLines.Reader<Unparsed> segments =
-                            JsonLines.open(store, video.segments(), Unparsed.class)) {
+                    try (JsonLines.Reader<UnparsedSegment> segments =
+                            JsonLines.open(store, video.segments(), UnparsedSegment.class)) {
                         while (segments.hasNext()) {
                             writer.objects(++segment, segments.next().parse(masks));
                             written.finished(0);
@@ -256,25 +271,6 @@ public final class DatasetAssembly {
     /** A stored {@link Segment} without its masks, which take long to read. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     private record Frames(List<Integer> frames) {}
-
-    /** A stored {@link Segment} with the text of its masks. */
-    private record Unparsed(List<Integer> frames, List<Instance> objects) {
-        private record Instance(
-                double score,
-                List<RunLengths> masks,
-                @Nullable String category) {}
-
-        Segment parse(RecentMasks recent) {
-            List<Segment.SegmentObject> parsed = new ArrayList<>();
-            for (Instance object : objects) {
-                List<Rle> masks = object.masks().stream()
-                        .map(mask -> recent.parse(mask.counts()))
-                        .toList();
-                parsed.add(new Segment.SegmentObject(object.score(), masks, object.category()));
-            }
-            return new Segment(frames, parsed);
-        }
-    }
 
     /** As in YouTube-VIS, where every frame is a JPEG in its video's folder. */
     private static String file(VideoResult video, String frameName) {

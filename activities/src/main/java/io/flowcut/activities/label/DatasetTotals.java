@@ -66,13 +66,17 @@ final class DatasetTotals {
         leftOut += video.naming().map(Naming::leftOut).orElse(0);
         video.stats().forEach(step -> stats.merge(step.step(), step, StepStats::plus));
         video.info().warnings().forEach(warning -> warn(videoId + ": " + warning));
+    }
+
+    /** A PNG has no room for all ids. */
+    void warnOfHiddenTracks(VideoResult video) {
         if (video.trackCount() > MaskExport.MAX_ID) {
-            warn(videoId + ": " + video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID);
+            warn(video.videoId() + ": " + video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID);
         }
     }
 
-    void countTrack(String className) {
-        byClass.merge(className, 1L, Long::sum);
+    void countTracks(String className, long count) {
+        byClass.merge(className, count, Long::sum);
     }
 
     /** The classes that tracks were named by. Videos differ in them only by their prompts; "object" is among them if some track has none. */

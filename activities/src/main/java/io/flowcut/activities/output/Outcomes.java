@@ -1,5 +1,6 @@
 package io.flowcut.activities.output;
 
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * replaces an earlier one. Nothing that is held in memory grows with the number of videos.
  */
 public final class Outcomes {
+    private static final int PREFETCHED = 10;
+
     private final StoredPages<VideoOutcome> pages;
 
     public Outcomes(ArtifactStore store) {
@@ -61,6 +64,16 @@ public final class Outcomes {
     public Iterable<VideoResult> labelled(ArtifactRef outcomes) {
         return () ->
                 from(0, outcomes).flatMap(outcome -> outcome.result().stream()).iterator();
+    }
+
+    /** The same videos for a reader of their index, tracks and segments, which are fetched for several videos at once. */
+    public static Iterable<VideoResult> prefetched(ArtifactStore store, Iterable<VideoResult> videos) {
+        return Iterables.concat(Iterables.transform(Iterables.partition(videos, PREFETCHED), some -> {
+            store.prefetch(some.stream()
+                    .flatMap(video -> Stream.of(video.info().index(), video.tracks(), video.segments()))
+                    .toList());
+            return some;
+        }));
     }
 
     /** The same in memory, by the ids of the videos. */

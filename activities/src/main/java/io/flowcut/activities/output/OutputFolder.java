@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.OwnOutputs;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,6 +71,11 @@ public final class OutputFolder {
         if (file.path().filter(there -> holds(there, content)).isEmpty()) {
             files.write(file, out -> out.write(content));
         }
+    }
+
+    /** Writes small files by their paths, many at a time in S3. */
+    public void writeAll(Map<String, byte[]> contents) {
+        Parallel.forEach(root, contents.entrySet(), file -> write(file.getKey(), file.getValue()));
     }
 
     public void write(String path, String text) {

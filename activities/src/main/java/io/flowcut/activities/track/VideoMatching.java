@@ -1,5 +1,7 @@
 package io.flowcut.activities.track;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
@@ -20,10 +22,13 @@ import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
+import java.util.stream.Collectors;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
 public record VideoMatching(ArtifactStore store) {
@@ -36,6 +41,12 @@ public record VideoMatching(ArtifactStore store) {
 
     private static final String TRACKS = ".tracks";
     private static final String SEGMENTS = ".segments";
+
+    /** Keys that are looked up at a time. */
+    private static final int LOOKED_UP = 256;
+
+    /** The steps that store nothing of a video without flow. */
+    private static final Set<String> OF_FLOW = Set.of("coarse flow", "tokens");
 
     /** How much was found; kept beside the artifacts for when they are reused. */
     private record Counts(int masks, int tracks, int segments) {}
@@ -93,16 +104,7 @@ public record VideoMatching(ArtifactStore store) {
                 if (counted || rules.keyFrames()) {
                     pair(VideoTracks.of(video, tracks), view, shots, config, segments, progress);
                 }
-                // What the tracks were made from is kept as long as they are.
-                StepProgress listed = progress.tally("chunks listed");
-                Iterable<ArtifactRef> kept =
-                        () -> StreamSupport.stream(sources.kept().spliterator(), false)
-                                .flatMap(source -> {
-                                    listed.finished(0);
-                                    return store.find(source.hex()).stream();
-                                })
-                                .iterator();
-                return commit(kept, tracks, segments);
+                return commit(kept(sources, progress), tracks, segments);
             }
         });
     }
@@ -147,6 +149,24 @@ public record VideoMatching(ArtifactStore store) {
         return all.with(all.stats().plus(StepStats.timed(STEP, seconds)));
     }
 
+    /** What the tracks were made from is kept as long as they are. Keys that nothing can be stored under cost no request. */
+    private Iterable<ArtifactRef> kept(Sources sources, StepProgress progress) {
+        String maskStep = sources.masks().get(0).key().step();
+        Set<String> masks =
+                sources.masks().stream().map(chunk -> chunk.key().hex()).collect(Collectors.toSet());
+        Iterable<StepKey> possible = Iterables.filter(
+                sources.kept(),
+                key -> !sources.coarseFlow().isEmpty()
+                        || (key.step().equals(maskStep) ? masks.contains(key.hex()) : !OF_FLOW.contains(key.step())));
+        StepProgress listed = progress.tally("chunks listed");
+        return () -> Streams.stream(Iterables.partition(Iterables.transform(possible, StepKey::hex), LOOKED_UP))
+                .flatMap(keys -> {
+                    keys.forEach(key -> listed.finished(0));
+                    return keys.stream().map(store.findAll(keys)::get).filter(Objects::nonNull);
+                })
+                .iterator();
+    }
+
     private MatchingResult stored(VideoInfo video, String key, Supplier<Found> compute) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             Optional<Found> known = find(key);
@@ -167,14 +187,15 @@ public record VideoMatching(ArtifactStore store) {
     }
 
     private Optional<Found> find(String key) {
-        Optional<ArtifactRef> counts = store.find(key);
-        Optional<ArtifactRef> chunks = store.find(key + CHUNKS);
-        Optional<ArtifactRef> tracks = store.find(key + TRACKS);
-        Optional<ArtifactRef> segments = store.find(key + SEGMENTS);
-        return counts.isPresent() && chunks.isPresent() && tracks.isPresent() && segments.isPresent()
-                ? Optional.of(new Found(
-                        chunks.get(), tracks.get(), segments.get(), StoredJson.read(store, counts.get(), Counts.class)))
-                : Optional.empty();
+        return StoredJson.find(store, key, Counts.class).flatMap(counts -> {
+            Map<String, ArtifactRef> found = store.findAll(List.of(key + CHUNKS, key + TRACKS, key + SEGMENTS));
+            ArtifactRef chunks = found.get(key + CHUNKS);
+            ArtifactRef tracks = found.get(key + TRACKS);
+            ArtifactRef segments = found.get(key + SEGMENTS);
+            return chunks == null || tracks == null || segments == null
+                    ? Optional.empty()
+                    : Optional.of(new Found(chunks, tracks, segments, counts));
+        });
     }
 
     private Found commit(Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments) {
@@ -183,10 +204,12 @@ public record VideoMatching(ArtifactStore store) {
     }
 
     private Found keep(String key, Found made) {
-        store.link(key + CHUNKS, made.chunks());
-        store.link(key + SEGMENTS, made.segments());
-        store.link(key + TRACKS, made.tracks());
-        store.link(key, StoredJson.write(store, made.counts()));
+        // The order does not matter, since a result counts only with all four.
+        store.together(
+                () -> store.link(key + CHUNKS, made.chunks()),
+                () -> store.link(key + SEGMENTS, made.segments()),
+                () -> store.link(key + TRACKS, made.tracks()),
+                () -> StoredJson.keep(store, key, made.counts()));
         return made;
     }
 

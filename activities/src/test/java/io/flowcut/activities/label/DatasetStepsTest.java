@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
@@ -23,6 +24,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
@@ -55,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -262,6 +265,28 @@ class DatasetStepsTest {
         assertThat(PalettePng.decode(Files.readAllBytes(masks.resolve("img 3.png")), "test")
                         .labels())
                 .contains((byte) 1);
+    }
+
+    @Test
+    void anExportGoesOnAtItsCheckpointUnlessTheTracksHaveChanged() {
+        int frames = MaskExport.CHECKPOINT + 5;
+        VideoResult video = result("a", frames, List.of(track(1, 3)));
+        MaskExport export = new MaskExport(store, info -> new ComputedList<>(frames, FrameSource::numbered));
+        FakeProgress stopped = new FakeProgress(1, done -> {
+            if (done > MaskExport.CHECKPOINT) {
+                throw new CancellationException();
+            }
+        });
+        assertThatThrownBy(() -> export.resume("task", video, OutputFolder.of(out), stopped))
+                .isInstanceOf(CancellationException.class);
+
+        FakeProgress second = new FakeProgress(2);
+        export.resume("task", video, OutputFolder.of(out), second);
+        assertThat(second.reported).hasSize(5);
+        assertThat(out.resolve("masks/a").toFile().list()).hasSize(frames);
+
+        export.resume("task", result("a", frames, List.of(track(1, 4))), OutputFolder.of(out), new FakeProgress(3));
+        assertThat(PalettePng.read(out.resolve("masks/a/00004.png")).objects()).containsOnlyKeys(1);
     }
 
     @Test

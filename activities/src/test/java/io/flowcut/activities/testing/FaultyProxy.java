@@ -133,7 +133,7 @@ public class FaultyProxy implements AutoCloseable {
             answer(client.getOutputStream(), refusal.get());
             return;
         }
-        byte[] answer = call(head, body);
+        byte[] answer = passedOn(head, call(head, body));
         switch (fault) {
             case LATE -> sleep();
             case RESET_AFTER -> throw new EOFException("reset after the call");
@@ -217,6 +217,11 @@ public class FaultyProxy implements AutoCloseable {
      */
     protected Optional<Refusal> refusal(String head) throws IOException {
         return Optional.empty();
+    }
+
+    /** What the client gets of the answer to a call. */
+    protected byte[] passedOn(String head, byte[] answer) {
+        return answer;
     }
 
     private static void answer(OutputStream out, Refusal refusal) throws IOException {

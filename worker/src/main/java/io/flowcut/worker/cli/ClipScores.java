@@ -3,12 +3,15 @@ package io.flowcut.worker.cli;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.evaluation.Predictions;
 import io.flowcut.activities.evaluation.TrackAp;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.evaluation.TrackEvaluation.Result;
 import io.flowcut.activities.evaluation.TrackEvaluation.TrackScore;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.PackedDataset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -39,23 +43,32 @@ final class ClipScores {
      */
     ClipScores(List<Clip> truth, Path found) {
         clips = truth.size();
-        for (Clip clip : truth) {
-            Path folder = found.resolve(clip.name());
-            Path own = Files.isDirectory(folder) ? folder : found.resolve(clip.name() + ".tif");
-            if (Files.exists(own)) {
-                results.put(clip.name(), TrackEvaluation.of(clip.masks(), clip.ignored(), own));
+        try (Predictions predictions = new Predictions()) {
+            Path all = predictions.masks(found, truth);
+            for (Clip clip : truth) {
+                Path folder = all.resolve(clip.name());
+                Path own = Files.isDirectory(folder) ? folder : all.resolve(clip.name() + ".tif");
+                if (Files.exists(own)) {
+                    results.put(clip.name(), TrackEvaluation.of(clip.masks(), clip.ignored(), own));
+                }
             }
         }
         if (results.isEmpty()) {
             throw badInput(found, "no folder is named like a clip of the ground truth");
         }
+        ap = scoredTracks(found).stream()
+                .mapToDouble(labels -> TrackAp.of(results, labels))
+                .findFirst();
+    }
+
+    private static Optional<LabelledDataset> scoredTracks(Path found) {
         Path masks = found.toAbsolutePath().normalize();
         Path labels = masks.resolveSibling(OutputNames.ANNOTATIONS);
         // Another tool's annotations.json may have any format.
         boolean own = Files.isRegularFile(masks.resolveSibling(OutputNames.SUMMARY));
-        ap = own && masks.endsWith(OutputNames.MASKS) && Files.isRegularFile(labels)
-                ? OptionalDouble.of(TrackAp.of(results, DatasetFinder.open(labels)))
-                : OptionalDouble.empty();
+        return own && masks.endsWith(OutputNames.MASKS) && Files.isRegularFile(labels)
+                ? Optional.of(DatasetFinder.open(labels))
+                : Predictions.packed(found).map(PackedDataset::new);
     }
 
     /** The means over all clips, and the numbers of tracks. */

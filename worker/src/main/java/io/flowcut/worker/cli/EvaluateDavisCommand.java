@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.evaluation.Predictions;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator.Task;
 import io.flowcut.activities.evaluation.davis.DavisResult;
@@ -95,8 +96,15 @@ final class EvaluateDavisCommand extends BaseCommand {
         require(year == 2016 || sheet.isEmpty(), "--sheet does not go with --year 2017");
         boolean fitsPalette = maxProposals >= 1 && maxProposals <= 254;
         require(fitsPalette, "--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
+        try (Predictions predictions = new Predictions()) {
+            evaluate(predictions);
+        }
+    }
+
+    private void evaluate(Predictions predictions) {
         if (year == 2016) {
-            SingleObjectScores scores = new SingleObjectScores(DatasetFinder.davis2016(truth, split.name()), found);
+            List<Clip> clips = DatasetFinder.davis2016(truth, split.name());
+            SingleObjectScores scores = new SingleObjectScores(clips, predictions.masks(found, clips));
             scores.print(terminal());
             sheet.ifPresent(scores::drawWorstFrames);
             output.write(scores.json(), terminal());
@@ -106,7 +114,8 @@ final class EvaluateDavisCommand extends BaseCommand {
         var layout = semiSupervised ? DatasetFinder.SEMI_SUPERVISED : DatasetFinder.UNSUPERVISED;
         List<Clip> sequences = DatasetFinder.davis(truth, layout, split.name().orElse("val"));
         Task task = semiSupervised ? Task.SEMI_SUPERVISED : Task.UNSUPERVISED;
-        DavisResult result = new DavisEvaluator(task, maxProposals).evaluate(sequences, found);
+        DavisResult result =
+                new DavisEvaluator(task, maxProposals).evaluate(sequences, predictions.masks(found, sequences));
         print(result);
         output.write(json(result), terminal());
         track(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.metrics());

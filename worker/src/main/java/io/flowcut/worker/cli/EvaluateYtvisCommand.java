@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.evaluation.Predictions;
 import io.flowcut.activities.evaluation.ytvis.ApMetrics;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.formats.vis.VisFile;
@@ -34,7 +35,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
             required = true,
             paramLabel = "FILE",
             description = "Results: a JSON list with video_id, category_id, score and segmentations, or an"
-                    + " annotations.json of flowcut label (its videos are matched by name).")
+                    + " annotations.json or packed.json of flowcut label (its videos are matched by name).")
     private Path found;
 
     @Mixin
@@ -43,8 +44,11 @@ final class EvaluateYtvisCommand extends BaseCommand {
     @Override
     void execute() {
         VisFile annotations = VisFile.open(truth);
-        VisFile results = VisFile.openResults(found, annotations);
-        YtvisEvaluator.Result result = new YtvisEvaluator().evaluate(annotations, results);
+        YtvisEvaluator.Result result;
+        try (Predictions predictions = new Predictions()) {
+            result = new YtvisEvaluator()
+                    .evaluate(annotations, VisFile.openResults(predictions.annotations(found), annotations));
+        }
         print(result, annotations);
         output.write(json(result), terminal());
         Map<String, Double> metrics = new LinkedHashMap<>(result.classAware().summary());

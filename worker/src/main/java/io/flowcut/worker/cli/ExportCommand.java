@@ -2,12 +2,12 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.corrections.EarlierScores;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
 import io.flowcut.activities.formats.export.ExportFormat;
@@ -173,16 +173,17 @@ final class ExportCommand extends BaseCommand {
                 .map(path -> Location.of(Files.isDirectory(path) ? path : path.resolveSibling("")))
                 .orElse(source);
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
-        Path path = source.path().orElse(work.resolve(OutputNames.ANNOTATIONS));
         Optional<LabelRun> run;
+        LabelledDataset whole;
         if (source.path().isPresent()) {
+            Path path = source.path().get();
             run = DatasetFinder.isLabels(path) ? folder.path().flatMap(LabelRun::in) : Optional.empty();
+            whole = DatasetFinder.open(path, split.name());
         } else {
             run = Optional.of(LabelRun.read(new LabelFiles(files), folder.uri()));
-            files.copy(folder.resolve(OutputNames.ANNOTATIONS), Location.of(path));
+            whole = DatasetFinder.openOutput(files, folder, work);
         }
-        DatasetPart dataset = new DatasetPart(
-                DatasetFinder.open(path, split.name()), run.map(LabelRun::byId).orElse(Map.of()));
+        DatasetPart dataset = new DatasetPart(whole, run.map(LabelRun::byId).orElse(Map.of()));
         Optional<EarlierScores> earlier = run.map(one -> new EarlierScores(files, folder, one));
         earlier.ifPresent(dataset::scoreEarlierMasks);
         video.ifPresent(dataset::keepVideo);

@@ -34,7 +34,7 @@ final class HelpPages {
             "Operate a cluster", "worker temporal tracking gc");
 
     private static final Map<String, String> OPTIONS = ImmutableMap.of(
-            "Output", "--out --name --preview --register",
+            "Output", "--out --name --layout --preview --register",
             "Method (by default, objects are found by their motion and appearance)",
                     "--count --model --detector --learn-from --prompts --preset",
             "Classes (by default, every track is an \"object\")", "--classes --examples --clusters",

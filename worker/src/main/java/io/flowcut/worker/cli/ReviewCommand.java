@@ -174,7 +174,7 @@ final class ReviewCommand extends BaseCommand {
     private void openVideos(FlowCutConfig settings) {
         JobOutput output = JobOutput.of(out);
         try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
-            if (files.stat(output.place().resolve(OutputNames.ANNOTATIONS)).isPresent()) {
+            if (output.hasLabels(files)) {
                 note(out + " has labels already, so the review goes on with its videos");
                 return;
             }

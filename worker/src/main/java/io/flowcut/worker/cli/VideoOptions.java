@@ -153,9 +153,17 @@ final class VideoOptions {
             description = "Group the tracks into N clusters by their appearance, for a person to name.")
     private Optional<Integer> clusters = Optional.empty();
 
+    @Option(
+            names = "--layout",
+            paramLabel = "LAYOUT",
+            description =
+                    "files (default): JSON and a PNG for each frame. packed: a few large Parquet files, for large jobs and S3.")
+    private Optional<String> layout = Optional.empty();
+
     /** The options that stand for settings, as assignments. */
     List<String> settings() {
         List<String> settings = new ArrayList<>();
+        layout.ifPresent(name -> settings.add("dataset.layout=" + notBlank(name, "--layout")));
         classes.ifPresent(list -> settings.add("classes.names=" + notBlank(list, "--classes")));
         examples.ifPresent(folder -> settings.add("classes.examples=" + notBlank(folder, "--examples")));
         clusters.ifPresent(count -> settings.add("classes.clusters=" + count));

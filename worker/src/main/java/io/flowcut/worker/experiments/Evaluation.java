@@ -3,6 +3,7 @@ package io.flowcut.worker.experiments;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
@@ -35,9 +36,14 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
     /** The output folder that the labels lie in, if it has tracked runs. */
     Optional<Location> output() {
         Path given = predicted.toAbsolutePath().normalize();
-        return Stream.of(given, given.resolve("..").normalize())
+        Stream<Path> above = Stream.of(given, given.resolve("..").normalize())
                 .filter(path -> path.endsWith(OutputNames.MASKS) || path.endsWith(OutputNames.ANNOTATIONS))
-                .map(Path::getParent)
+                .map(Path::getParent);
+        return Stream.concat(
+                        DatasetFinder.packed(given)
+                                .flatMap(packed -> packed.root().path())
+                                .stream(),
+                        above)
                 .filter(out -> Files.isDirectory(out.resolve(OutputNames.TRACKING)))
                 .findFirst()
                 .map(Location::of);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Iterables;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -13,6 +14,7 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
@@ -28,7 +30,6 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,30 +105,29 @@ public record HtmlReport(
             out.writeStringField("estimate", summary.estimate().text());
         }
         // Labels in S3 have no folder here that could be exported.
-        if (Files.exists(folder.resolve(OutputNames.ANNOTATIONS))) {
+        if (DatasetFinder.isLabels(folder)) {
             out.writeStringField("folder", folder.toAbsolutePath().normalize().toString());
         }
         out.writeArrayFieldStart("videos");
         int number = 0;
         boolean unlisted = false;
-        for (VideoResult video : videos) {
+        for (VideoResult video : Iterables.limit(videos, shown)) {
             try (MaskSpill spill = MaskSpill.beside(store, progress)) {
                 VideoTracks tracks = VideoTracks.read(store, video, spill);
                 tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
-                if (number < shown) {
-                    VideoInfo info = video.info();
-                    List<Integer> images = VideoSection.spread(info.labelled(), imagesOfVideo);
-                    List<Track> listed = VideoSection.listed(tracks.tracks(), images);
-                    unlisted |= listed.size() < tracks.tracks().size();
-                    Overview overview =
-                            Overview.of(tracks.tracks(), listed, info.labelled(), FrameClock.of(info, store), shown);
-                    try (FrameSource opened = opener.apply(info)) {
-                        int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
-                        SheetFrames frames = new SheetFrames(opened, sheet, tracks, info.labelled(), onSheet);
-                        new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
-                                .write(out, frames, images, earlier.of(tracks.videoId()), overview);
-                        frames.finish();
-                    }
+
+                VideoInfo info = video.info();
+                List<Integer> images = VideoSection.spread(info.labelled(), imagesOfVideo);
+                List<Track> listed = VideoSection.listed(tracks.tracks(), images);
+                unlisted |= listed.size() < tracks.tracks().size();
+                Overview overview =
+                        Overview.of(tracks.tracks(), listed, info.labelled(), FrameClock.of(info, store), shown);
+                try (FrameSource opened = opener.apply(info)) {
+                    int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
+                    SheetFrames frames = new SheetFrames(opened, sheet, tracks, info.labelled(), onSheet);
+                    new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
+                            .write(out, frames, images, earlier.of(tracks.videoId()), overview);
+                    frames.finish();
                 }
             }
             number++;
@@ -143,14 +143,15 @@ public record HtmlReport(
     private static List<String> notes(int videos, int shown, boolean unlisted) {
         List<String> notes = new ArrayList<>();
         if (shown < videos) {
-            notes.add("images of the first " + shown + " of " + videos + " videos are on this page");
+            notes.add("images of the first " + shown + " of " + videos
+                    + " videos are on this page, and the histogram counts their masks");
         }
         if (videos > MAX_LISTED) {
             notes.add("the first " + MAX_LISTED + " of " + videos + " videos are listed; run.json lists all");
         }
         if (unlisted) {
             notes.add("the first " + VideoSection.MOST_TRACKS
-                    + " tracks of a video are listed, and those in its images; annotations.json has all");
+                    + " tracks of a video are listed, and those in its images; the labels have all");
         }
         return notes;
     }

@@ -124,7 +124,7 @@ public record RunSummary(
      * SHA-256 digests, 64 hexadecimal digits each.
      *
      * @param inputs over the content digests of the labelled videos, in order
-     * @param annotations of annotations.json
+     * @param annotations of annotations.json; in the packed layout, of packed.json, like the next two
      * @param segments of segments.json
      * @param dataset of both label files together
      */

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.UnknownClasses;
@@ -137,8 +138,9 @@ final class RequestActivitiesImpl implements RequestActivities {
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
             RunTracking tracking = new RunTracking(environment);
             tracking.record(published.folder(), worker.storage(), summary).ifPresent(warnings::add);
-            String annotations =
-                    published.folder().resolve(OutputNames.ANNOTATIONS).uri();
+            String annotations = new PackedFolder(storage.files(), published.folder())
+                    .labelFile()
+                    .uri();
             String run = published.folder().resolve(OutputNames.SUMMARY).uri();
             return new LabelResult(summary.state(), summary.counts(), summary.failures(), warnings, annotations, run);
         });

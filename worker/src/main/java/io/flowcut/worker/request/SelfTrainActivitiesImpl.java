@@ -131,7 +131,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
                     "prediction.model: cannot be combined with learning; network.weights names a model to start from");
         }
         Location root = asked.output().resolve(OutputNames.LEARNED);
-        requireFree(asked, root, Stream.of(OutputNames.MASKS));
+        requireFree(asked, root, Stream.of(OutputNames.MASKS, OutputNames.MASK_TABLE));
         LabelRequest all = asked.labelsInto(asked.output());
         RequestedLabels labels = new RequestedLabels(all, STAGING, requests.preparation(progress));
         LearningInputs.Found found =

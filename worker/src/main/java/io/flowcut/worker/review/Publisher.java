@@ -231,12 +231,12 @@ final class Publisher extends BackgroundTask {
             if (stamps.haveChanged() || !stamps.equals(labels.stamps())) {
                 throw new Conflict("the folder was changed by another run");
             }
-            stamps.ignore(OutputNames.ANNOTATIONS);
+            stamps.ignore(Stamps.LABELS);
             stamps.ignore(OutputNames.SUMMARY);
         }
         replace.run();
         synchronized (labels) {
-            stamps.watch(OutputNames.ANNOTATIONS);
+            stamps.watch(Stamps.LABELS);
         }
     }
 

@@ -11,8 +11,11 @@ import java.util.Set;
 
 /** Notices when somebody else changes the labels or the corrections of an output folder, from this machine or another. Not thread-safe. */
 final class Stamps {
+    /** The part that stands for the labels in either layout. */
+    static final String LABELS = OutputNames.ANNOTATIONS;
+
     private static final List<String> PARTS =
-            List.of(OutputNames.ANNOTATIONS, OutputNames.SUMMARY, OutputNames.COMPARED, OutputNames.CHECKED);
+            List.of(LABELS, OutputNames.SUMMARY, OutputNames.COMPARED, OutputNames.CHECKED);
 
     private final FileSystem files;
     private final Location root;
@@ -58,6 +61,10 @@ final class Stamps {
         Set<FileSystem.Entry> entries = new HashSet<>();
         if (part.equals(OutputNames.CHECKED)) {
             files.list(root.resolve(part), entries::add);
+        } else if (part.equals(LABELS)) {
+            files.stat(root.resolve(part))
+                    .or(() -> files.stat(root.resolve(OutputNames.PACKED)))
+                    .ifPresent(entries::add);
         } else {
             files.stat(root.resolve(part)).ifPresent(entries::add);
         }

@@ -10,10 +10,12 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -221,19 +223,26 @@ public final class CorrectedOutput {
             try (RunFolder.Staging staging = folder.stage(storage)) {
                 OutputFolder output = new OutputFolder(storage.files(), staging.uri());
                 List<String> masks = new ArrayList<>();
-                // In S3, to fetch a mask takes longer than to compress it.
-                Function<String, Optional<byte[]>> earlierMask =
-                        name -> root.path().flatMap(local -> storage.files().read(root.resolve(name)));
-                for (VideoResult video : new Outcomes(store).labelled(start.found())) {
-                    if (changed.test(video)) {
-                        VideoResult corrected = checked.apply(video, pipeline.matching());
-                        new MaskExport(store, names).process(corrected, output, earlierMask, frames -> {});
-                        masks.add(OutputNames.MASKS + "/" + video.videoId());
-                    }
-                }
-                EarlierLabels earlier = new EarlierLabels(staging, start.found(), checked, assembled);
                 AssembleRequest request = new AssembleRequest(start.name(), start.found(), pipeline, staging.uri());
-                DatasetResult result = earlier.assemble(request, labelledBy, output, names);
+                DatasetResult result;
+                if (pipeline.dataset().packed()) {
+                    result = new DatasetAssembly(store, names)
+                            .reusing(new PackedFolder(storage.files(), root).parts())
+                            .process(request, labelledBy, output, checked, entries -> {});
+                } else {
+                    // In S3, to fetch a mask takes longer than to compress it.
+                    Function<String, Optional<byte[]>> earlierMask =
+                            name -> root.path().flatMap(local -> storage.files().read(root.resolve(name)));
+                    for (VideoResult video : new Outcomes(store).labelled(start.found())) {
+                        if (changed.test(video)) {
+                            VideoResult corrected = checked.apply(video, pipeline.matching());
+                            new MaskExport(store, names).process(corrected, output, earlierMask, frames -> {});
+                            masks.add(OutputNames.MASKS + "/" + video.videoId());
+                        }
+                    }
+                    result = new EarlierLabels(staging, start.found(), checked, assembled)
+                            .assemble(request, labelledBy, output, names);
+                }
                 replacing.accept(() -> staging.publish(masks, result));
                 double seconds = start.summary().path("seconds").asDouble();
                 Instant ended = start.started().plusMillis(Math.round(1000 * seconds));

@@ -93,7 +93,12 @@ final class InputState {
         } else if (!LabelRun.mayBeIn(uri)) {
             addAllBelow(place.parent());
         } else if (state(place.resolve(OutputNames.SEGMENTS)).isEmpty()) {
-            addAllBelow(place);
+            Location manifest = place.resolve(OutputNames.PACKED);
+            if (state(manifest).isEmpty()) {
+                addAllBelow(place);
+            } else {
+                add(manifest);
+            }
         } else {
             add(place.resolve(OutputNames.ANNOTATIONS));
             add(place.resolve(OutputNames.SEGMENTS));

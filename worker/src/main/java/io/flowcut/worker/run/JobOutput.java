@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
@@ -52,8 +53,8 @@ public record JobOutput(Location place) {
         return job.equals(owner(files));
     }
 
-    boolean hasLabels(FileSystem files) {
-        return files.stat(place.resolve(OutputNames.ANNOTATIONS)).isPresent();
+    public boolean hasLabels(FileSystem files) {
+        return files.stat(new PackedFolder(files, place).labelFile()).isPresent();
     }
 
     /**

@@ -50,6 +50,7 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
         Found found = withPrompts(resolve(job.inputs(), config, known), config);
         DatasetRequest request = request(job.name(), found.videos(), config, output);
         check.accept(request);
+        LayoutAdvice.of(found.videos(), config.dataset(), storage.files()).ifPresent(notes);
         known.write(storage.files(), folder);
         found.keepSummaries(storage.files(), folder);
         return request;

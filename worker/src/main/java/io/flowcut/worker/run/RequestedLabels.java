@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
@@ -115,7 +116,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         if (storage.files().isFolder(staging)) {
             try (RunFolder locked = RunFolder.open(opened.output(), config.storage())) {
                 // Without this file, no later attempt takes the masks that are left for all of them.
-                storage.files().delete(staging.resolve(OutputNames.ANNOTATIONS));
+                storage.files().delete(new PackedFolder(storage.files(), staging).labelFile());
                 storage.files().deleteAll(staging);
             }
         }

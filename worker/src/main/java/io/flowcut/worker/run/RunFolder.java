@@ -8,6 +8,8 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.WrittenMasks;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.packed.PackedFolder;
+import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -131,6 +133,7 @@ final class RunFolder implements AutoCloseable {
         private final Storage storage;
         private final FileSystem files;
         private final StepProgress progress;
+        private final PackedFolder packed;
         private final Location all = root.resolve(OutputNames.STAGING);
         private Location place = all.resolve(TEMPORARY + UUID.randomUUID());
         private final Map<String, String> digests = new HashMap<>();
@@ -140,6 +143,7 @@ final class RunFolder implements AutoCloseable {
             this.storage = storage;
             this.progress = progress;
             files = storage.files();
+            packed = new PackedFolder(files, root);
             files.list(all, left -> {
                 if (left.location().name().startsWith(TEMPORARY) && isAbandoned(left.location())) {
                     files.deleteAll(left.location());
@@ -190,6 +194,15 @@ final class RunFolder implements AutoCloseable {
         void copyFrom(String source) {
             Location from = Location.of(source);
             StepProgress copied = progress.tally("files copied");
+            PackedFolder labels = new PackedFolder(files, from);
+            if (labels.isPacked()) {
+                for (PackedManifest.Part part : labels.manifest().parts()) {
+                    files.copy(from.resolve(part.path()), place.resolve(part.path()));
+                    copied.finished(0);
+                }
+                files.copy(from.resolve(OutputNames.PACKED), place.resolve(OutputNames.PACKED));
+                return;
+            }
             for (String name : List.of(OutputNames.MASKS, OutputNames.SEGMENTS, OutputNames.ANNOTATIONS)) {
                 Location output = from.resolve(name);
                 if (files.isFolder(output)) {
@@ -225,11 +238,15 @@ final class RunFolder implements AutoCloseable {
                 StepProgress moved = progress.tally("files moved");
                 masks.forEach(folder ->
                         files.replaceFolder(place.resolve(folder), root.resolve(folder), () -> moved.finished(0)));
-                for (String file : List.of(OutputNames.SEGMENTS, OutputNames.ANNOTATIONS)) {
-                    if (isStaged(file)) {
-                        files.move(place.resolve(file), root.resolve(file));
-                    }
+                if (isStaged(OutputNames.SEGMENTS)) {
+                    files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
                 }
+                packed.remove();
+                files.move(place.resolve(OutputNames.ANNOTATIONS), root.resolve(OutputNames.ANNOTATIONS));
+            } else if (isStaged(OutputNames.PACKED)) {
+                checkRoomForSummary();
+                StepProgress moved = progress.tally("files moved");
+                packed.publish(new PackedFolder(files, place), () -> moved.finished(0));
             }
             verify(result);
             kept = false;
@@ -257,9 +274,14 @@ final class RunFolder implements AutoCloseable {
 
         /** Makes sure that the published files are those of a result. */
         void verify(DatasetResult result) {
+            boolean isPacked = packed.isPacked();
             if (!hash().equals(result.digest())) {
-                throw FlowCutException.storage(
-                        root, "annotations.json and segments.json are not those of this run; label again", null);
+                String labels = isPacked ? "the packed labels" : "annotations.json and segments.json";
+                throw FlowCutException.storage(root, labels + " are not those of this run; label again", null);
+            }
+            if (isPacked) {
+                packed.requireParts(packed.manifest());
+                return;
             }
             WrittenMasks written = new WrittenMasks(files, root, progress);
             for (VideoResult video : new Outcomes(storage.artifacts()).labelled(result.outcomes())) {
@@ -283,6 +305,12 @@ final class RunFolder implements AutoCloseable {
 
         /** SHA-256 of both published label files together; that of each is remembered. */
         private String hash() {
+            if (packed.isPacked()) {
+                // The manifest stands for both files.
+                String digest = Sha256.of(files, root.resolve(OutputNames.PACKED), bytes -> {});
+                LABEL_FILES.forEach(file -> digests.put(file, digest));
+                return digest;
+            }
             MessageDigest together = Sha256.begin();
             for (String file : LABEL_FILES) {
                 Location published = root.resolve(file);

@@ -71,6 +71,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -100,6 +101,8 @@ class PublishingFaultsTest {
 
     private final Faults faults = new Faults();
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private FlowCutConfig labelling = CONFIG;
+    private FlowCutConfig later = CONFIG;
     private Storage storage;
     private FileSystem direct;
     private Location out;
@@ -141,6 +144,25 @@ class PublishingFaultsTest {
         direct = open(new AnyFiles(options(server.endpoint())));
         out = Location.of("s3://" + S3Server.BUCKET + "/out");
         failEveryCall(job, Faults.Kind.KILLED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"files, packed", "packed, files"})
+    @Tag("slow")
+    void theRetryLeavesOneLayoutWhicheverWasThereBefore(String before, String after) throws Exception {
+        labelling = CONFIG.with("dataset.layout", before);
+        later = CONFIG.with("dataset.layout", after);
+        storage = open(new Storage(options(""), StorageListener.NONE, faults::around));
+        direct = DiskFiles.FAST;
+        out = Location.of(folder.resolve("out"));
+
+        failEveryCall(Publisher.LABEL_VIDEOS, Faults.Kind.KILLED);
+
+        boolean packed = after.equals("packed");
+        assertThat(published(files()).keySet())
+                .filteredOn(name -> name.matches(".*parquet|packed.json"))
+                .hasSize(packed ? 4 : 0);
+        assertThat(files().containsKey(OutputNames.ANNOTATIONS)).isEqualTo(!packed);
     }
 
     private void failEveryCall(Publisher job, Faults.Kind... kinds) throws Exception {
@@ -250,8 +272,8 @@ class PublishingFaultsTest {
 
     /** What the workflow of a dataset writes. */
     private DatasetResult stage(List<VideoResult> videos, String output) {
-        videos.forEach(video -> dataset.exportMasks(new ExportRequest(video, CONFIG.pipeline(), output)));
-        return dataset.assemble(new AssembleRequest("clips", outcomes(videos), CONFIG.pipeline(), output));
+        videos.forEach(video -> dataset.exportMasks(new ExportRequest(video, labelling.pipeline(), output)));
+        return dataset.assemble(new AssembleRequest("clips", outcomes(videos), labelling.pipeline(), output));
     }
 
     private void label(List<VideoResult> videos, Location output) {
@@ -259,7 +281,7 @@ class PublishingFaultsTest {
                 RunFolder.Staging staging = run.stage(storage)) {
             new LabelJob(List.of(), "clips")
                     .publish(
-                            new Job.Opened(CONFIG, null, null, staging, Instant.now(), note -> {}),
+                            new Job.Opened(labelling, null, null, staging, Instant.now(), note -> {}),
                             stage(videos, staging.uri()));
         }
     }
@@ -277,6 +299,7 @@ class PublishingFaultsTest {
 
     private StagedLabels stagedOverEarlierLabels() {
         label(videos(3, 3), out);
+        labelling = later;
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
         DatasetResult result = stage(videos(2, 2), staging);
         DatasetRequest request = new DatasetRequest(

@@ -134,6 +134,7 @@ cells = load_ctc_data(f"{exports}/cells/01_RES")
 assert sorted(cells.nodes[child]["segmentation_id"] for child in cells.graph.successors(division)) == [300, 301]
 
 # Tables, by pandas and DuckDB: both formats hold the same, and that is what NumPy measures.
+pandas.set_option("io.parquet.engine", "fastparquet")
 tables = {name: pandas.read_parquet(f"{exports}/table/{name}.parquet") for name in ("positions", "tracks")}
 for name, table in tables.items():
     csv, parquet = f"{exports}/table/{name}.csv", f"{exports}/table/{name}.parquet"

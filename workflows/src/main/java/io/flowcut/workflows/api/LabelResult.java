@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param state {@code done}, or {@code doneWithSkippedVideos}
  * @param failures the first 100 skipped videos
- * @param annotations URI of annotations.json
+ * @param annotations URI of annotations.json, or of packed.json in the packed layout
  * @param run URI of run.json
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /**
@@ -20,7 +21,28 @@ public record DatasetConfig(
         int pageSize,
 
         @Setting(value = "videos that may fail before the run fails", min = 0, max = 1e9)
-        int maxFailedVideos)
+        int maxFailedVideos,
+
+        @Added
+        @Setting(
+                value =
+                        "how the output is written: as JSON with a PNG for each frame (files), or as a few large Parquet files (packed); empty = files",
+                form = Settings.Form.LAYOUT)
+        String layout)
         implements Strict {
     public static final DatasetConfig DEFAULT = new DatasetConfig(2, 50, 1_000_000_000);
+
+    public DatasetConfig {
+        // Both spellings of the default are the same job, which older workers can do.
+        layout = layout == null || layout.equals("files") ? "" : layout;
+    }
+
+    /** With the default layout. */
+    public DatasetConfig(int parallelism, int pageSize, int maxFailedVideos) {
+        this(parallelism, pageSize, maxFailedVideos, "");
+    }
+
+    public boolean packed() {
+        return layout.equals("packed");
+    }
 }

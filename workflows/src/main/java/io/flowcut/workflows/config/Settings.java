@@ -60,6 +60,7 @@ public final class Settings {
                 "auto|fit[1-9][0-9]{1,3}|[1-9][0-9]{1,3}x[1-9][0-9]{1,3}", "auto, or a size such as 480x848 or fit360"),
         SIZE_OR_EMPTY("|[1-9][0-9]{0,4}x[1-9][0-9]{0,4}", "a size such as 1280x720, or empty"),
         FIRST_FRAME("auto|0|1", "auto, 0 or 1"),
+        LAYOUT("|files|packed", "files, packed, or empty"),
         HEAD("|pretrained|random", "pretrained, random, or empty");
 
         private final String pattern;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Result of labelling a dataset.
  *
  * @param outcomes outcome of every video, in the store
- * @param digest SHA-256 over annotations.json and segments.json
+ * @param digest SHA-256 over annotations.json and segments.json, or over packed.json
  * @param failures the first 100 failed videos
  * @param stats sum over all videos, a step each
  * @param classes empty where tracks were not named

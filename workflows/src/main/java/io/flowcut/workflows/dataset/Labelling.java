@@ -132,7 +132,10 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
                     .clusterTracks(new ClassActivities.ClusterRequest(outcomes.get(), request.config())));
         }
         return activities
-                .to("Write annotations.json and segments.json")
+                .to(
+                        request.config().dataset().packed()
+                                ? "Write the packed labels"
+                                : "Write annotations.json and segments.json")
                 .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
     }
 

@@ -226,7 +226,8 @@ final class VideoWindow {
         exports++;
         try {
             StepStats written = Labelling.onCpu(DatasetActivities.class, request)
-                    .to("Write the masks of " + Markdown.code(result.videoId()))
+                    .to((request.config().dataset().packed() ? "Verify the tracks of " : "Write the masks of ")
+                            + Markdown.code(result.videoId()))
                     .exportMasks(new ExportRequest(result, request.config(), request.output()));
             VideoResult exported = written == null ? result : result.after(written);
             return new VideoOutcome(video.entry.position(), Optional.of(exported), Optional.empty());

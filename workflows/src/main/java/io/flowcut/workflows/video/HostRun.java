@@ -1,5 +1,6 @@
 package io.flowcut.workflows.video;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.StagedWorkflow;
@@ -36,6 +37,9 @@ final class HostRun {
     /** How often a chunk is begun: one that ends every host is to blame itself. */
     private static final int MOST_STARTS = 10;
 
+    /** Losses that do not count against a stage on the whole video. It bounds the history. */
+    private static final int MOST_EXCUSED = 500;
+
     /**
      * How long a step waits for a host that has a slot for every one: longer, and the host is gone. A busy host begins the
      * step, which then waits for its processors.
@@ -50,6 +54,13 @@ final class HostRun {
     private final List<StepStats> done = new ArrayList<>();
 
     private boolean lastResort;
+
+    /** Whether the step goes on where it was, and may take longer than any host lives. */
+    private boolean resumes;
+
+    /** What a heartbeat says of the parts that an attempt has finished. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    private record Reached(boolean stored) {}
 
     /**
      * @param chunk a chunk, a part, a window or the whole video
@@ -87,6 +98,7 @@ final class HostRun {
 
     /** A stage on the whole video. Another host goes on with the part that was not stored. */
     void process(DeclaredStage stage) {
+        resumes = true;
         runSingle(stage.name(), () -> {
             ActivityStubs<ChunkActivities> host = anyHost(queue(stage.queue()));
             return stage.name().equals(Step.PROMPTS.label())
@@ -124,6 +136,7 @@ final class HostRun {
     /** @param again whether another host may do better */
     private void run(Runnable steps, Predicate<ActivityFailure> again, Consumer<StepStats> noted) {
         int maxPreemptions = chunk.config().chunk().maxPreemptions();
+        int excused = 0;
         for (int start = 1; ; start++) {
             workflow.awaitRunning();
             lastResort = maxPreemptions > 0 && start > maxPreemptions;
@@ -133,17 +146,29 @@ final class HostRun {
                 done.forEach(noted);
                 return;
             } catch (ActivityFailure e) {
-                unfinished(e).ifPresent(done::add);
+                lastHeartbeat(e, StepStats.class).ifPresent(done::add);
                 List<StepStats> lost = done.stream().map(StepStats::asLost).toList();
                 lost.forEach(noted);
                 long frames = GpuUse.of(lost, chunk.config()).lost();
                 Workflow.getMetricsScope().counter("flowcut_frames_lost").inc(frames);
                 CancellationScope.throwCanceled();
-                if (start == MOST_STARTS || !again.test(e)) {
+                excused += resumes && excused < MOST_EXCUSED && isExcused(e) ? 1 : 0;
+                if (start - excused == MOST_STARTS || !again.test(e) || (start == MOST_STARTS && countsEveryLoss())) {
                     throw e;
                 }
             }
         }
+    }
+
+    /** The step is not to blame when its worker was told to stop, or when it stored a further part before the loss. */
+    static boolean isExcused(ActivityFailure loss) {
+        return is(loss, RetryPolicy.WORKER_STOPPING)
+                || lastHeartbeat(loss, Reached.class).filter(Reached::stored).isPresent();
+    }
+
+    /** As earlier releases did, whose histories replay. */
+    private static boolean countsEveryLoss() {
+        return Workflow.getVersion("losses with progress", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
     }
 
     private void runOnHost(List<Stage> stages) {
@@ -195,13 +220,13 @@ final class HostRun {
     }
 
     /** What a step had done when its host gave the last sign of life. */
-    private static Optional<StepStats> unfinished(ActivityFailure failure) {
+    private static <T> Optional<T> lastHeartbeat(ActivityFailure failure, Class<T> type) {
         if (!(failure.getCause() instanceof TimeoutFailure timeout)
                 || timeout.getLastHeartbeatDetails().getSize() == 0) {
             return Optional.empty();
         }
         try {
-            return Optional.ofNullable(timeout.getLastHeartbeatDetails().get(StepStats.class));
+            return Optional.ofNullable(timeout.getLastHeartbeatDetails().get(type));
         } catch (DataConverterException e) {
             // Before the first frame a step only says that it lives.
             return Optional.empty();

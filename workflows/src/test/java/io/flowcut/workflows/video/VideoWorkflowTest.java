@@ -8,6 +8,7 @@ import static io.flowcut.workflows.testing.LabellingWorkers.predicting;
 import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
@@ -820,5 +821,23 @@ class VideoWorkflowTest {
                 .extracting(call -> call.step())
                 .containsExactly("prompts", "prompts", "crf", "crf");
         assertThat(result.stats()).extracting(StepStats::step).contains("prompts");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"video, 13", "chunk, 10"})
+    void aStageOnTheWholeVideoOutlivesMoreHostsThanAChunk(
+            String stage, int starts, TestWorkflowEnvironment environment) {
+        steps.declaring(new DeclaredStage("chunk", TaskQueues.CPU), new DeclaredStage("video", TaskQueues.CPU))
+                .behave(call -> {
+                    if (call.step().equals(stage) && steps.calls(stage).size() <= 12) {
+                        throw ApplicationFailure.newFailure("stops", RetryPolicy.WORKER_STOPPING);
+                    }
+                });
+        VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
+
+        Throwable failure = catchThrowable(() -> workflow.labelVideo(request(16, 1)));
+
+        assertThat(steps.calls(stage)).hasSize(starts);
+        assertThat(failure != null).isEqualTo(stage.equals("chunk"));
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.step;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.video.StepStats;
@@ -34,6 +35,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     private final ScheduledFuture<?> repeats;
     private Object lastDetails;
     private volatile long lastNanos = System.nanoTime();
+    private volatile boolean stored;
     private boolean cancellable = true;
 
     public ActivityHeartbeat(ActivityExecutionContext context) {
@@ -75,13 +77,20 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         report(soFar);
     }
 
-    /** One JSON object, which reads as either. */
+    /** One JSON object, which reads as either. By {@code stored} the workflow knows that a lost attempt made progress. */
     record Both(
-            @JsonUnwrapped StepStats stats, @JsonUnwrapped Work work) {}
+            @JsonUnwrapped StepStats stats,
+            @JsonUnwrapped Work work,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stored) {}
 
     @Override
     public void done(StepStats soFar, Work meanwhile) {
-        report(new Both(soFar, meanwhile));
+        report(new Both(soFar, meanwhile, stored));
+    }
+
+    @Override
+    public void stored() {
+        stored = true;
     }
 
     @Override
@@ -115,6 +124,11 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     public int attempt() {
         // Temporal's test environment counts from 0.
         return Math.max(1, context.getInfo().getAttempt());
+    }
+
+    /** Names the activity, the same in all of its attempts. */
+    public String task() {
+        return context.getInfo().getWorkflowRunId() + "/" + context.getInfo().getActivityId();
     }
 
     @Override

@@ -90,6 +90,7 @@ public record FrameRunner(FrameWorkers workers) {
                     Records.append(out, record);
                 }
             });
+            progress.stored();
             return new StepStats(key.step(), frames.size(), 0, time.seconds());
         } catch (OutOfMemoryError e) {
             throw outOfMemory(key, frames, e);

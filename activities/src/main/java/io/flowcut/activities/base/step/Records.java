@@ -10,6 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -30,8 +31,12 @@ public final class Records implements AutoCloseable {
 
     /** @throws FlowCutException of type LostArtifact when it is not there */
     public static Records open(RecordStore store, StepKey key) {
+        return of(store, key, store.open(key.hex()));
+    }
+
+    static Records of(RecordStore store, StepKey key, Optional<InputStream> opened) {
         String name = key.step() + " " + key.hex();
-        InputStream in = store.open(key.hex()).orElseThrow(() -> FlowCutException.lost(name, "gone", null));
+        InputStream in = opened.orElseThrow(() -> FlowCutException.lost(name, "gone", null));
         return new Records(name, in, () -> store.remove(key.hex()));
     }
 

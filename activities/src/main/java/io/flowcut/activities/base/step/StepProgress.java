@@ -42,6 +42,9 @@ public interface StepProgress {
         return any -> counted.finished(reports.incrementAndGet());
     }
 
+    /** Says that a part of the result is stored, which no later attempt computes again. */
+    default void stored() {}
+
     /** Which attempt at the step this is, from 1. */
     default int attempt() {
         return 1;

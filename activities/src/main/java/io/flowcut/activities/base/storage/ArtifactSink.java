@@ -19,6 +19,7 @@ public final class ArtifactSink implements AutoCloseable {
     private static final int IN_MEMORY = 2 << 20;
 
     private final FileSystem files;
+    private final RecentObjects recent;
     private final Location draftPlace;
     private final BiFunction<String, Long, ArtifactRef> reference;
     private final MessageDigest digest = Sha256.begin();
@@ -27,8 +28,10 @@ public final class ArtifactSink implements AutoCloseable {
     private long size;
 
     /** @param reference names an object by its SHA-256 and size; its key is where it comes to lie */
-    ArtifactSink(FileSystem files, Location drafts, BiFunction<String, Long, ArtifactRef> reference) {
+    ArtifactSink(
+            FileSystem files, RecentObjects recent, Location drafts, BiFunction<String, Long, ArtifactRef> reference) {
         this.files = files;
+        this.recent = recent;
         this.draftPlace = drafts.resolve(UUID.randomUUID().toString());
         this.reference = reference;
     }
@@ -74,6 +77,9 @@ public final class ArtifactSink implements AutoCloseable {
         Location place = Location.of(ref.uri());
         if (draft == null) {
             files.write(place, beginning::writeTo);
+            if (recent.takes(ref)) {
+                recent.put(ref, beginning.toByteArray());
+            }
         } else {
             draft.commit();
             files.move(draftPlace, place);

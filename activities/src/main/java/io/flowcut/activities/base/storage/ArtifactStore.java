@@ -4,13 +4,19 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +48,7 @@ public class ArtifactStore implements RecordStore {
     private final FileSystem files;
     private final Location root;
     private final StorageListener listener;
+    private final RecentObjects recent;
 
     private final Path spills;
 
@@ -52,6 +59,7 @@ public class ArtifactStore implements RecordStore {
                 .map(path -> Location.of(path.toAbsolutePath().normalize()))
                 .orElse(root);
         this.listener = listener;
+        recent = new RecentObjects(root);
     }
 
     /** The folder of this machine for the {@link SpillFile} of an object that is too large for memory. */
@@ -89,7 +97,7 @@ public class ArtifactStore implements RecordStore {
 
     /** Begins an object whose size is not known beforehand. */
     public ArtifactSink create(String mediaType) {
-        return new ArtifactSink(files, folder("tmp"), (sha256, size) -> {
+        return new ArtifactSink(files, recent, folder("tmp"), (sha256, size) -> {
             listener.count(Quantity.ARTIFACTS_WRITTEN, 1);
             listener.count(Quantity.BYTES_WRITTEN, size);
             return reference(mediaType, sha256, size);
@@ -109,11 +117,39 @@ public class ArtifactStore implements RecordStore {
      * 64 KiB are left to be read, as a parser leaves them that stops at the end of its document.
      */
     public InputStream open(ArtifactRef ref) {
+        if (!recent.takes(ref)) {
+            return fetch(ref);
+        }
+        byte[] content = recent.get(ref);
+        if (content == null) {
+            content = DiskFiles.consume(object(ref.sha256()), fetch(ref), InputStream::readAllBytes);
+            recent.put(ref, content);
+        }
+        return new ByteArrayInputStream(content);
+    }
+
+    /** Fetches those of some objects that are small and lie in S3 all at once, so that reading them next waits for nothing. */
+    public void prefetch(List<ArtifactRef> refs) {
+        Parallel.forEach(
+                root,
+                refs.stream()
+                        .filter(ref -> recent.takes(ref) && recent.get(ref) == null)
+                        .distinct()
+                        .toList(),
+                this::read);
+    }
+
+    private InputStream fetch(ArtifactRef ref) {
         Location place = object(ref.sha256());
         InputStream content = files.open(place).orElseThrow(() -> FlowCutException.lost(place, "missing", null));
         listener.count(Quantity.ARTIFACTS_READ, 1);
         listener.count(Quantity.BYTES_READ, ref.size());
         return new Verified(content, ref);
+    }
+
+    /** Reads an object where it is stored, which throws if it is missing or corrupt. */
+    public void verify(ArtifactRef ref) {
+        DiskFiles.consume(object(ref.sha256()), fetch(ref), in -> in.transferTo(OutputStream.nullOutputStream()));
     }
 
     /** Copies an object to a file of this machine, for what needs a path. */
@@ -197,6 +233,29 @@ public class ArtifactStore implements RecordStore {
                         .isPresent());
     }
 
+    /** The same for many keys at once. It lacks those that {@link #find} does not find. */
+    public Map<String, ArtifactRef> findAll(List<String> keys) {
+        Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
+        Parallel.forEach(root, new LinkedHashSet<>(keys), key -> find(key).ifPresent(ref -> found.put(key, ref)));
+        return found;
+    }
+
+    @Override
+    public List<Supplier<Optional<InputStream>>> openAhead(List<String> keys) {
+        if (root.path().isPresent()) {
+            return RecordStore.super.openAhead(keys);
+        }
+        Map<String, ArtifactRef> found = findAll(keys);
+        prefetch(List.copyOf(found.values()));
+        return ComputedList.of(
+                keys, key -> () -> Optional.ofNullable(found.get(key)).map(this::open));
+    }
+
+    /** Runs calls to the store that do not depend on each other, all at once where it lies in S3. */
+    public void together(Runnable... calls) {
+        Parallel.forEach(root, List.of(calls), Runnable::run);
+    }
+
     /** Empty when there is none, or a damaged one, which means to compute again. */
     Optional<ArtifactRef> readLink(Location file) {
         try (InputStream in = files.open(file).orElse(null)) {
@@ -249,6 +308,7 @@ public class ArtifactStore implements RecordStore {
      * delete only what holds its own key, or leave it to the garbage collection.
      */
     public void delete(ArtifactRef ref) {
+        recent.forget(ref);
         files.delete(object(ref.sha256()));
     }
 

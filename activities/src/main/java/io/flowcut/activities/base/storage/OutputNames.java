@@ -4,6 +4,15 @@ package io.flowcut.activities.base.storage;
 public final class OutputNames {
     public static final String ANNOTATIONS = "annotations.json";
     public static final String SEGMENTS = "segments.json";
+    /** The manifest of the packed layout, which has neither of these two, and no folder of PNGs. */
+    public static final String PACKED = "packed.json";
+
+    /** The tables of the packed layout, a folder of parts each. */
+    public static final String MASK_TABLE = "masks.parquet";
+
+    public static final String FRAME_TABLE = "frames.parquet";
+    public static final String SEGMENT_TABLE = "segments.parquet";
+
     public static final String SUMMARY = "run.json";
     public static final String REPORT = "report.html";
     public static final String PREVIEW = "labels.png";

@@ -20,6 +20,10 @@ public final class OwnOutputs {
             OutputNames.PREVIEW,
             OutputNames.ANNOTATIONS,
             OutputNames.SEGMENTS,
+            OutputNames.PACKED,
+            OutputNames.MASK_TABLE,
+            OutputNames.FRAME_TABLE,
+            OutputNames.SEGMENT_TABLE,
             OutputNames.REPORT,
             OutputNames.REPORT + ".tmp",
             OutputNames.SUMMARY);

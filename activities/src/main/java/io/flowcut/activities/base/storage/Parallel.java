@@ -15,10 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Does the same with many files at a time: calls that wait for S3. */
-final class Parallel {
+public final class Parallel {
+    /** Half of the connections that a process has to S3. */
+    private static final int REQUESTS = 32;
+
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
 
     private Parallel() {}
+
+    /** For calls to one place: many at a time in S3, and in order on a disk, where nothing is waited for. */
+    public static <T> void forEach(Location place, Collection<T> items, Consumer<T> action) {
+        if (place.path().isPresent() || items.size() < 2) {
+            items.forEach(action);
+        } else {
+            forEach(REQUESTS, items, action);
+        }
+    }
 
     /** Returns when all is done; the first failure ends it. */
     static <T> void forEach(int threads, Collection<T> items, Consumer<T> action) {

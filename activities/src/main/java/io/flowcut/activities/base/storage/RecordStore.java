@@ -2,7 +2,9 @@ package io.flowcut.activities.base.storage;
 
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What steps made of chunks, each under the step's key: 2 to 182 letters, digits, dots, dashes and underscores, of which the
@@ -14,6 +16,11 @@ public interface RecordStore {
 
     /** Opens what is under the key; it can be read to its end even when it is removed meanwhile. */
     Optional<InputStream> open(String key);
+
+    /** For each key, what opens it. A distant store asks for all of them now. */
+    default List<Supplier<Optional<InputStream>>> openAhead(List<String> keys) {
+        return ComputedList.of(keys, key -> () -> open(key));
+    }
 
     /** Forgets what is under the key, if anything. */
     void remove(String key);

@@ -1,5 +1,7 @@
 package io.flowcut.activities.base.storage;
 
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +31,11 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Files in S3, an object each; a folder is what the keys of objects start with. */
 final class S3Files implements FileSystem {
-    private static final int DELETED_AT_A_TIME = 32;
-    private static final int COPIED_AT_A_TIME = 16;
+    /** Files that are copied or deleted before the next ones are looked at. */
+    static final int PAGE = 256;
+
+    /** Beside a folder that is being copied: an empty file for each page that is done. */
+    private static final String RECEIPTS = ".copied";
 
     private final S3Connection connection;
     private final S3Client client;
@@ -229,18 +235,24 @@ final class S3Files implements FileSystem {
         copy(object(from).orElseThrow(() -> FlowCutException.storage(from, "missing", null)), to);
     }
 
-    private void copy(Entry from, Location to) {
+    /** Returns the ETag of the copy; empty where it was made in parts. */
+    private String copy(Entry from, Location to) {
         Location source = from.location();
         try {
             if (from.size() <= connection.sizes().oneCall()) {
-                client.copyObject(request -> request.sourceBucket(source.bucket())
+                var copy = client.copyObject(request -> request.sourceBucket(source.bucket())
                         .sourceKey(source.key())
                         .destinationBucket(to.bucket())
                         .destinationKey(to.key())
                         .overrideConfiguration(S3Connection.timeFor(from.size())));
-            } else if (!new S3Parts(connection, to).copy(source)) {
+                return copy.copyObjectResult() == null
+                        ? ""
+                        : Objects.toString(copy.copyObjectResult().eTag(), "");
+            }
+            if (!new S3Parts(connection, to).copy(source)) {
                 FileSystem.super.copy(source, to);
             }
+            return "";
         } catch (SdkException e) {
             throw S3Connection.failure(source, e);
         }
@@ -255,29 +267,62 @@ final class S3Files implements FileSystem {
     /** {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. */
     @Override
     public void replaceFolder(Location from, Location to, Runnable moved) {
-        List<Entry> sources = new ArrayList<>();
-        walk(from, sources::add);
-        if (sources.isEmpty()) {
-            return;
+
+        Map<String, String> others = new HashMap<>();
+        walk(to, entry -> others.put(entry.location().in(to), entry.stamp()));
+        boolean any = forEachPage(from, page -> {
+            Map<Entry, String> there = new ConcurrentHashMap<>();
+            page.forEach(source -> there.put(
+                    source, Objects.toString(others.remove(source.location().in(from)), "")));
+            // Under SSE-KMS a copy has another ETag than its source, and only a receipt tells that it was made.
+            if (!there.containsValue("") && object(receipt(from, page, there)).isPresent()) {
+                return;
+            }
+            List<Entry> missing = page.stream()
+                    .filter(source -> !Objects.equals(source.stamp(), there.get(source)))
+                    .toList();
+            Parallel.forEach(to, missing, source -> {
+                there.put(source, copy(source, to.resolve(source.location().in(from))));
+                moved.run();
+            });
+            if (page.size() == PAGE) {
+                write(receipt(from, page, there), out -> {});
+            }
+        });
+        if (any) {
+            delete(Collections2.transform(others.keySet(), to::resolve));
         }
-        Map<Location, String> others = new HashMap<>();
-        walk(to, entry -> others.put(entry.location(), entry.stamp()));
-        // What has the same ETag is there already: a retry goes on where the attempt before it ended.
-        sources.removeIf(source -> {
-            String there = others.remove(to.resolve(source.location().in(from)));
-            return there != null && there.equals(source.stamp());
+    }
+
+    /** It is named after the sources and the ETags of their copies, so it does not count once any of these has changed. */
+    private static Location receipt(Location from, List<Entry> page, Map<Entry, String> copies) {
+        Sha256 digest = new Sha256();
+        // Some services put ETags in quotes in one answer and not in another.
+        page.forEach(source ->
+                digest.state(source).text(copies.getOrDefault(source, "").replace("\"", "")));
+        return from.parent().resolve(RECEIPTS).resolve(digest.hex());
+    }
+
+    /** Returns whether there are any files below the folder. */
+    private boolean forEachPage(Location folder, Consumer<List<Entry>> action) {
+        List<Entry> page = new ArrayList<>();
+        walk(folder, file -> {
+            if (page.size() == PAGE) {
+                action.accept(page);
+                page.clear();
+            }
+            page.add(file);
         });
-        Parallel.forEach(COPIED_AT_A_TIME, sources, source -> {
-            copy(source, to.resolve(source.location().in(from)));
-            moved.run();
-        });
-        delete(others.keySet());
+        if (!page.isEmpty()) {
+            action.accept(page);
+        }
+        return !page.isEmpty();
     }
 
     /** {@inheritDoc} One at a time: many services refuse the call for many, or want another checksum than AWS. */
     @Override
     public void delete(Collection<Location> files) {
-        Parallel.forEach(DELETED_AT_A_TIME, files, this::deleteOne);
+        Iterables.partition(files, PAGE).forEach(page -> Parallel.forEach(page.get(0), page, this::deleteOne));
     }
 
     private void deleteOne(Location file) {
@@ -293,9 +338,7 @@ final class S3Files implements FileSystem {
 
     @Override
     public void deleteAll(Location folder) {
-        List<Location> files = new ArrayList<>();
-        walk(folder, entry -> files.add(entry.location()));
-        delete(files);
+        forEachPage(folder, page -> delete(ComputedList.of(page, Entry::location)));
     }
 
     @Override

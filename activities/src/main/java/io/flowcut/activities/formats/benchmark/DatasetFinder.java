@@ -3,11 +3,13 @@ package io.flowcut.activities.formats.benchmark;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.output.SafeNames;
+import io.flowcut.activities.output.packed.PackedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
  * Finds the parts of a dataset on this machine. Where a layout is wrong, it throws a {@link FlowCutException} of type BadInput.
  *
  * <pre>
+ * Packed output  packed.json
  * YouTube-VIS    annotations.json, instances.json, SET.json or SET/instances.json, with JPEGImages beside it
  * DAVIS          Annotations/480p/SEQ/FRAME.png or Annotations_unsupervised, JPEGImages/480p/SEQ, and ImageSets/2017/SET.txt
  * PNG masks      SEQ/FRAME.png or SEQ/masks/FRAME.png
@@ -50,7 +53,36 @@ public final class DatasetFinder {
 
     /** Whether a path is what {@code flowcut label} wrote. */
     public static boolean isLabels(Path path) {
-        return path.endsWith(OutputNames.ANNOTATIONS) || Files.isRegularFile(path.resolve(OutputNames.ANNOTATIONS));
+        return path.endsWith(OutputNames.ANNOTATIONS)
+                || Files.isRegularFile(path.resolve(OutputNames.ANNOTATIONS))
+                || packed(path).isPresent();
+    }
+
+    /** The packed output that a path names by its folder or its manifest. */
+    public static Optional<PackedFolder> packed(Path path) {
+        return Optional.of(PackedFolder.of(
+                        path.endsWith(OutputNames.PACKED)
+                                ? path.toAbsolutePath().resolveSibling("")
+                                : path))
+                .filter(PackedFolder::isPacked);
+    }
+
+    /**
+     * Opens an output of {@code flowcut label} in either layout, on a disk or in S3.
+     *
+     * @param copies takes an annotations.json that lies in S3
+     */
+    public static LabelledDataset openOutput(FileSystem files, Location folder, Path copies) {
+        PackedFolder packed = new PackedFolder(files, folder);
+        if (packed.isPacked()) {
+            return new PackedDataset(packed);
+        }
+        Location file = folder.resolve(OutputNames.ANNOTATIONS);
+        Path local = file.path().orElse(copies.resolve(file.name()));
+        if (file.path().isEmpty()) {
+            files.copy(file, Location.of(local));
+        }
+        return open(local);
     }
 
     /** Opens a YouTube-VIS file, or the folder of one, of DAVIS, or of masks. */
@@ -61,6 +93,10 @@ public final class DatasetFinder {
     /** @param set the split of a dataset that has several, such as val; empty for the usual one */
     public static LabelledDataset open(Path path, Optional<String> set) {
         Path found = existing(path).toAbsolutePath().normalize();
+        Optional<PackedFolder> packed = packed(found);
+        if (packed.isPresent()) {
+            return new PackedDataset(packed.get());
+        }
         if (MaskFolder.isStack(found)) {
             return new PngDataset(List.of(clip(found)));
         }

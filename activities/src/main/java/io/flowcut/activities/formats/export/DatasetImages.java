@@ -18,6 +18,7 @@ import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
@@ -70,8 +71,9 @@ public final class DatasetImages {
         this.dataset = dataset;
         this.folder = folder;
         this.storage = storage;
-        boolean ours = Stream.of(OutputNames.ANNOTATIONS, OutputNames.SUMMARY)
-                .allMatch(name -> storage.files().isFile(folder.resolve(name)));
+        boolean ours = Stream.of(
+                        new PackedFolder(storage.files(), folder).labelFile(), folder.resolve(OutputNames.SUMMARY))
+                .allMatch(storage.files()::isFile);
         Optional<LabelRun> run =
                 ours ? Optional.of(LabelRun.read(new LabelFiles(storage.files()), folder.uri())) : Optional.empty();
         sources = run.map(LabelRun::byId).orElse(Map.of());

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.google.common.io.Closer;
-import com.google.common.io.CountingOutputStream;
+import io.flowcut.activities.output.packed.ParquetFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,14 +18,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
-import org.apache.parquet.conf.PlainParquetConfiguration;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroup;
 import org.apache.parquet.hadoop.ParquetWriter;
-import org.apache.parquet.hadoop.example.ExampleParquetWriter;
-import org.apache.parquet.io.DelegatingPositionOutputStream;
-import org.apache.parquet.io.OutputFile;
-import org.apache.parquet.io.PositionOutputStream;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
@@ -34,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The columns of a table, and the CSV and Parquet files that its rows go to, one at a time. Null and NaN are empty cells. The files are whole once it is closed. */
 final class Table<T> implements Closeable {
-    /** Bytes of a row group, which is all that Parquet holds in memory. */
-    private static final long ROW_GROUP = 4L << 20;
 
     /** What a spreadsheet takes for a formula, a number, a date or a truth value, and pandas for a missing value. */
     private static final Pattern NO_TEXT = Pattern.compile("(?is)[\\s=+\\-@'#<].*"
@@ -113,15 +106,9 @@ final class Table<T> implements Closeable {
         });
     }
 
-    /** With dictionaries, and not compressed: the codecs need native libraries. */
     void toParquet(OutputStream out) throws IOException {
         MessageType schema = new MessageType("table", types);
-        ParquetWriter<Group> parquet = ExampleParquetWriter.builder(new StreamFile(new CountingOutputStream(out)))
-                .withConf(new PlainParquetConfiguration())
-                .withType(schema)
-                .withRowGroupSize(ROW_GROUP)
-                .withDictionaryPageSize(1 << 15)
-                .build();
+        ParquetWriter<Group> parquet = ParquetFiles.writer(out, schema, 1 << 15);
         closer.register(parquet);
         formats.add(row -> {
             Group group = new SimpleGroup(schema);
@@ -152,32 +139,5 @@ final class Table<T> implements Closeable {
     @Override
     public void close() throws IOException {
         closer.close();
-    }
-
-    private record StreamFile(CountingOutputStream out) implements OutputFile {
-        @Override
-        public PositionOutputStream create(long blockSize) {
-            return new DelegatingPositionOutputStream(out) {
-                @Override
-                public long getPos() {
-                    return out.getCount();
-                }
-            };
-        }
-
-        @Override
-        public PositionOutputStream createOrOverwrite(long blockSize) {
-            return create(blockSize);
-        }
-
-        @Override
-        public boolean supportsBlockSize() {
-            return false;
-        }
-
-        @Override
-        public long defaultBlockSize() {
-            return 0;
-        }
     }
 }

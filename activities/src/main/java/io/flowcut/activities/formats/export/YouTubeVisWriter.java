@@ -146,21 +146,23 @@ public final class YouTubeVisWriter implements AutoCloseable {
     /** Writes any dataset. */
     static long export(Export export) {
         export.noteIgnoredPixels();
-        return export.toJson((dataset, json) -> {
-            try (YouTubeVisWriter writer = new YouTubeVisWriter(json, Info.of(dataset), dataset.categories())) {
-                for (LabelledVideo video : dataset.videos()) {
-                    writer.video(video.width(), video.height(), dataset.frameNames(video), dataset.coverage(video));
-                }
-                for (LabelledVideo video : dataset.videos()) {
-                    FrameSize size = new FrameSize(video.width(), video.height());
-                    for (LabelledTrack track : dataset.eachTrack(video)) {
-                        writer.annotation(
-                                video.index() + 1L, new FrameRange(0, video.frames()), size, track, null, null);
-                    }
-                }
-                return writer.annotations;
+        return export.toJson(YouTubeVisWriter::writeAll);
+    }
+
+    /** Returns the number of annotations. */
+    public static long writeAll(LabelledDataset dataset, JsonGenerator json) throws IOException {
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(json, Info.of(dataset), dataset.categories())) {
+            for (LabelledVideo video : dataset.videos()) {
+                writer.video(video.width(), video.height(), dataset.frameNames(video), dataset.coverage(video));
             }
-        });
+            for (LabelledVideo video : dataset.videos()) {
+                FrameSize size = new FrameSize(video.width(), video.height());
+                for (LabelledTrack track : dataset.eachTrack(video)) {
+                    writer.annotation(video.index() + 1L, new FrameRange(0, video.frames()), size, track, null, null);
+                }
+            }
+            return writer.annotations;
+        }
     }
 
     /** Appends a video; all come before the first annotation. Their ids count from 1. */

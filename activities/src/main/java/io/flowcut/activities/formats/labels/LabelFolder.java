@@ -5,8 +5,10 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.PackedDataset;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.FlowCutException;
@@ -68,7 +70,9 @@ public final class LabelFolder implements AutoCloseable {
         root = yaml ? labels.parent() : labels;
         // An output of FlowCut's has the same labels in several formats.
         Optional<FileSystem.Entry> single = named.folder() || yaml
-                ? storage.files().stat(root.resolve(OutputNames.ANNOTATIONS)).filter(entry -> !entry.folder())
+                ? storage.files()
+                        .stat(new PackedFolder(storage.files(), root).labelFile())
+                        .filter(entry -> !entry.folder())
                 : Optional.of(named);
         single.ifPresentOrElse(entry -> files.add(file(entry, 1)), () -> walk(progress.tally("label files listed")));
     }
@@ -156,6 +160,12 @@ public final class LabelFolder implements AutoCloseable {
             LOG.debug("{} is read again with names in Latin-1", file, e);
             return new ZipFile(file.toFile(), StandardCharsets.ISO_8859_1);
         }
+    }
+
+    /** The labels of a packed output, which are read where they lie. */
+    LabelledDataset packed(LabelFile manifest) {
+        return new PackedDataset(
+                new PackedFolder(storage.files(), manifest.location().parent()));
     }
 
     /** Whether some files lie in a zip, where no later step finds them. */

@@ -11,7 +11,8 @@ public enum LabelFormat {
     VOC("Pascal VOC"),
     PNG("PNG masks"),
     TIFF("TIFF label images"),
-    IMAGEJ("ImageJ ROIs");
+    IMAGEJ("ImageJ ROIs"),
+    PACKED("packed labels");
 
     /** Completes "expected ...". */
     static final String ALL =

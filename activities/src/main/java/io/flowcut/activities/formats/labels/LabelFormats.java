@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -91,6 +92,10 @@ final class LabelFormats {
             case YOLO -> List.of(new YoloLabels(files, LabelClasses.find(folder), options, progress));
             case COCO -> List.of(new CocoLabels(withoutCompanions(files), options, progress));
             case YTVIS -> files.stream().<LabelReader>map(VisLabels::new).toList();
+            case PACKED ->
+                files.stream()
+                        .<LabelReader>map(file -> new PackedLabels(file, folder.packed(file)))
+                        .toList();
             case CVAT -> files.stream().<LabelReader>map(CvatLabels::new).toList();
             case LABELME -> List.of(new LabelMeLabels(files, folder, options, progress));
             case VOC -> List.of(new VocLabels(files, folder, progress));
@@ -162,6 +167,10 @@ final class LabelFormats {
             add(LabelFormat.COCO, file);
         } else if (!list && keys.containsAll(Set.of("videos", "annotations"))) {
             add(LabelFormat.YTVIS, file);
+        } else if (keys.contains("parts")
+                && !file.zipped()
+                && file.location().name().equals(OutputNames.PACKED)) {
+            add(LabelFormat.PACKED, file);
         } else if (!list && keys.contains("shapes")) {
             add(LabelFormat.LABELME, file);
         } else {

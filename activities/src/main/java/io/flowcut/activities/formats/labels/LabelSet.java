@@ -112,7 +112,7 @@ public record LabelSet(
     public Optional<LabelFile> image(LabelFile file, Label.Image image) {
         return switch (format) {
             case YOLO, LABELME, VOC -> images.namedLike(file);
-            case COCO, YTVIS, CVAT -> image.frame() < 0 ? images.namedIn(file, image.name()) : Optional.empty();
+            case COCO, YTVIS, CVAT, PACKED -> image.frame() < 0 ? images.namedIn(file, image.name()) : Optional.empty();
             case MOT, PNG, TIFF, IMAGEJ -> Optional.empty();
         };
     }

@@ -13,6 +13,7 @@ import io.temporal.client.ActivityWorkerShutdownException;
 import io.temporal.common.converter.DataConverter;
 import io.temporal.common.converter.DefaultDataConverter;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -41,7 +42,10 @@ class ActivityHeartbeatTest {
         Work work = new Work("calls of the network", 7, 0);
         DataConverter converter = DefaultDataConverter.STANDARD_INSTANCE;
 
-        Optional<Payloads> sent = converter.toPayloads(new ActivityHeartbeat.Both(stats, work));
+        Optional<Payloads> sent = converter.toPayloads(new ActivityHeartbeat.Both(stats, work, true));
+
+        assertThat(converter.fromPayloads(0, sent, Map.class, Map.class).get("stored"))
+                .isEqualTo(true);
 
         assertThat(converter.fromPayloads(0, sent, StepStats.class, StepStats.class))
                 .isEqualTo(stats);

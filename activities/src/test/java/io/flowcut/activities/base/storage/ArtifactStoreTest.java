@@ -127,7 +127,9 @@ class ArtifactStoreTest {
     @ValueSource(strings = {"disk", "S3"})
     void reportsACorruptObjectAndRemovesIt(String where) throws IOException {
         ArtifactStore store = store(where);
-        ArtifactRef ref = store.put(TEXT, HELLO);
+        // The process that wrote it to S3 would read its own copy.
+        ArtifactStore writer = store(where);
+        ArtifactRef ref = writer.put(TEXT, HELLO);
         store.link(KEY, ref);
         for (String how : List.of("read", "copy", "skip")) {
             Files.writeString(object(where, ref), "hellO");
@@ -146,9 +148,22 @@ class ArtifactStoreTest {
                     .hasMessageContaining(ref.sha256())
                     .hasMessageContaining("does not match its SHA-256");
             assertThat(store.find(KEY)).isEmpty();
-            store.put(TEXT, HELLO);
+            writer.put(TEXT, HELLO);
             assertThat(store.find(KEY)).contains(ref);
         }
+    }
+
+    @Test
+    void aCopyInMemoryDoesNotHideThatS3HasLostAResult() throws IOException {
+        ArtifactStore store = store("S3");
+        ArtifactRef ref = store.put(TEXT, HELLO);
+        store.link(KEY, ref);
+        Files.delete(object("S3", ref));
+
+        assertThat(store.read(ref)).isEqualTo(HELLO);
+        assertThat(store.find(KEY)).isEmpty();
+        assertThatThrownBy(() -> store.verify(ref))
+                .isInstanceOfSatisfying(FlowCutException.class, ArtifactStoreTest::isLost);
     }
 
     /** A parser of JSON reads to the end of its document and not to that of the file. */

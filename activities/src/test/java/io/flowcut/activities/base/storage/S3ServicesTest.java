@@ -2,17 +2,24 @@ package io.flowcut.activities.base.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.testing.CompatibleS3;
+import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.S3Server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -83,5 +90,51 @@ class S3ServicesTest {
             assertThat(server.keys("job/")).containsExactly("job/annotations.json");
             assertThat(server.file("job/annotations.json")).hasBinaryContent(large);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void publishingResumesWhereETagsAreNoDigestsAndNoticesWhatChangedMeanwhile() throws Exception {
+        int all = S3Files.PAGE + 3;
+        AtomicInteger copied = new AtomicInteger();
+        try (FaultyProxy kms = withOtherETagsInStaging();
+                AnyFiles files = new AnyFiles(S3Server.options("", kms.endpoint(), 1, folder))) {
+            Parallel.forEach(
+                    ROOT,
+                    IntStream.range(0, all).boxed().toList(),
+                    i -> write(files, "staging/masks/" + i + ".png", "new"));
+            Consumer<Runnable> publish =
+                    moved -> files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), moved);
+            assertThatThrownBy(() -> publish.accept(() -> {
+                        if (copied.incrementAndGet() > S3Files.PAGE) {
+                            throw new CancellationException();
+                        }
+                    }))
+                    .isInstanceOf(CancellationException.class);
+
+            copied.set(0);
+            publish.accept(copied::incrementAndGet);
+            assertThat(copied).hasValue(3);
+
+            write(files, "masks/0.png", "odd");
+            publish.accept(() -> {});
+            assertThat(read(files, "masks/0.png")).isEqualTo("new");
+            files.deleteAll(ROOT.resolve("staging"));
+            assertThat(server.keys("job/")).hasSize(all);
+        }
+    }
+
+    /** As under SSE-KMS, where a copy never has the ETag of its source. */
+    private FaultyProxy withOtherETagsInStaging() throws IOException {
+        return new FaultyProxy(server.port(), 0, 0) {
+            @Override
+            protected byte[] passedOn(String head, byte[] answer) {
+                return head.startsWith("GET") && head.contains("staging")
+                        ? new String(answer, UTF_8)
+                                .replaceAll("\\b[0-9a-f]{32}\\b", "0".repeat(32))
+                                .getBytes(UTF_8)
+                        : answer;
+            }
+        };
     }
 }
