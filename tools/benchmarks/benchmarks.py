@@ -77,6 +77,19 @@ def learned(clips: str, kind: str, runs: Runs) -> Iterator[str]:
     yield line(kind, evaluate(kind, truth, folder / text))
 
 
+def self_trained(name: str, options: str, apart: bool, runs: Runs) -> Iterator[str]:
+    """The model's labels of the clips of a run, with a model for each clip or one for all."""
+    truth, folder = runs.clips(name), runs.out / f"{name}-self-trained{options.replace(' ', '')}"
+    kind = {"street": "mot", "davis17": "tracks"}.get(name, "mot --centres")
+    for videos in sorted((truth / "Videos").iterdir()) if apart else [truth / "Videos"]:
+        loop = folder / videos.stem
+        yield line(videos.stem, flowcut("self-train", videos, "--out", loop, *options.split(), "-q")._asdict())
+        yield line("verdict", json.loads((loop / "comparison.json").read_text())["verdict"])
+        if apart:
+            flowcut("export", loop / "predicted", "--format", "mot", "--out", folder / "mot" / f"{videos.stem}.txt")
+    yield line(kind, evaluate(kind, truth, folder / ("mot" if apart else "Videos/predicted")))
+
+
 def over_copies(clips: str, runs: Runs) -> Iterator[str]:
     """The mean and the spread of each metric over a set and its copies."""
     evaluated = [evaluations(name, runs) for name in (clips, *(f"{clips}-{copy}" for copy in COPIES))]
@@ -156,6 +169,16 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{f"{clips}-copies": partial(over_copies, clips) for clips in COPIED},
     "animals-learned": partial(learned, "animals", "mot --centres"),
     "cells-learned": partial(learned, "cells", "mot --masks"),
+    **{f"{name}-self-trained": partial(self_trained, name, "", False) for name in ("street", "davis17")},
+    **{
+        f"{name}-scene": partial(self_trained, name, "--scene", name.startswith(("nuclei", "animals")))
+        for name in ("robots", "robots-mirrored", "nuclei", "nuclei-mirrored", "animals", "street")
+    },
+    **{
+        f"{name}-scene-seed-1": partial(self_trained, name, "--scene --set training.seed=1", name == "nuclei")
+        for name in ("robots", "nuclei")
+    },
+    **{f"sample-{kind}": partial(script, "sampling", kind) for kind in ("recording", "scenes")},
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     "paired-speed": paired_speed,
     "transformers": lambda runs: printed(sys.executable, "tools/benchmarks/transformers_speed.py", runs.data),

@@ -1,6 +1,5 @@
 package io.flowcut.activities.assembly;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.flowcut.activities.assembly.LabelSorter.Sorted;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
@@ -180,7 +179,7 @@ final class ConfirmedFrames {
     /** Two frames are a pair if they are near and have the same tracks. Otherwise each is a segment of its own. */
     private void take(List<Candidate> oneOrTwo, Consumer<SelectedSegment> sink) {
         int first = oneOrTwo.get(0).frame();
-        int second = Iterables.getLast(oneOrTwo).frame();
+        int second = oneOrTwo.get(oneOrTwo.size() - 1).frame();
         List<Seen<Track>> before = teach(first);
         List<Seen<Track>> after = teach(second);
         boolean near =

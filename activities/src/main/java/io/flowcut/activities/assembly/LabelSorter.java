@@ -112,9 +112,12 @@ final class LabelSorter {
     private final MasksByFrame<List<TrackMask>> deleted;
     private final double goodScore;
     private final boolean objectsTravel;
-    private final double mostRagged;
+
     private final List<Kind> kinds;
     private final List<Kind> kindsOfCopy;
+
+    /** For each track. The best quarter of its masks always passes, or a faint or unusual object would never be taught. */
+    private final double[] mostRagged;
 
     /** @param deleted the masks of each track that a person deleted */
     LabelSorter(
@@ -131,13 +134,10 @@ final class LabelSorter {
         List<Track> good =
                 tracks.stream().filter(track -> track.score() >= goodScore).toList();
         objectsTravel = 2 * good.stream().filter(LabelSorter::travels).count() > good.size();
-        double[] ragged = good.stream()
-                .flatMap(LabelSorter::sample)
-                .map(TrackMask::mask)
-                .filter(mask -> mask.area() > 0)
-                .mapToDouble(LabelSorter::raggedness)
+        double usual = LEAST_RAGGED + USUAL_SHAPE * raggedness(good, 0.5);
+        mostRagged = tracks.stream()
+                .mapToDouble(track -> Math.max(usual, raggedness(List.of(track), 0.25)))
                 .toArray();
-        mostRagged = LEAST_RAGGED + (ragged.length == 0 ? 1 : USUAL_SHAPE * Median.of(ragged));
         kinds = tracks.stream().map(this::kind).toList();
         kindsOfCopy = copy.tracks().stream()
                 .map(track -> isLifeless(track) ? Kind.REFUTED : Kind.DOUBTFUL)
@@ -210,10 +210,7 @@ final class LabelSorter {
             }
             if (complete || seen.track().score() >= 1) {
                 sorted.given().add(seen);
-            } else if (kind == Kind.CONFIRMED
-                    && hasUsualArea(seen)
-                    && hasUsualShape(seen.pixels())
-                    && agrees(seen, inCopy)) {
+            } else if (kind == Kind.CONFIRMED && hasUsualArea(seen) && hasUsualShape(seen) && agrees(seen, inCopy)) {
                 sorted.confirmed().add(seen);
             } else {
                 (kind == Kind.REFUTED ? sorted.refuted() : sorted.doubtful()).add(seen.pixels());
@@ -238,8 +235,19 @@ final class LabelSorter {
     }
 
     /** The border of the frame may cut any shape. */
-    private boolean hasUsualShape(Rle mask) {
-        return mask.touchesBorder() || raggedness(mask) <= mostRagged;
+    private boolean hasUsualShape(Seen<Track> seen) {
+        return seen.pixels().touchesBorder() || raggedness(seen.pixels()) <= mostRagged[seen.index()];
+    }
+
+    private static double raggedness(List<Track> tracks, double quantile) {
+        double[] sorted = tracks.stream()
+                .flatMap(LabelSorter::sample)
+                .map(TrackMask::mask)
+                .filter(mask -> mask.area() > 0)
+                .mapToDouble(LabelSorter::raggedness)
+                .sorted()
+                .toArray();
+        return sorted.length == 0 ? 0 : sorted[(int) (quantile * sorted.length)];
     }
 
     /** What a mask lacks of the area of the ellipse with its moments. It rises where two objects are merged, or one is found in pieces. */

@@ -25,10 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
 public record VideoMatching(ArtifactStore store) {
@@ -44,9 +42,6 @@ public record VideoMatching(ArtifactStore store) {
 
     /** Keys that are looked up at a time. */
     private static final int LOOKED_UP = 256;
-
-    /** The steps that store nothing of a video without flow. */
-    private static final Set<String> OF_FLOW = Set.of("coarse flow", "tokens");
 
     /** How much was found; kept beside the artifacts for when they are reused. */
     private record Counts(int masks, int tracks, int segments) {}
@@ -149,17 +144,11 @@ public record VideoMatching(ArtifactStore store) {
         return all.with(all.stats().plus(StepStats.timed(STEP, seconds)));
     }
 
-    /** What the tracks were made from is kept as long as they are. Keys that nothing can be stored under cost no request. */
+    /** What the tracks were made from is kept as long as they are.  */
     private Iterable<ArtifactRef> kept(Sources sources, StepProgress progress) {
-        String maskStep = sources.masks().get(0).key().step();
-        Set<String> masks =
-                sources.masks().stream().map(chunk -> chunk.key().hex()).collect(Collectors.toSet());
-        Iterable<StepKey> possible = Iterables.filter(
-                sources.kept(),
-                key -> !sources.coarseFlow().isEmpty()
-                        || (key.step().equals(maskStep) ? masks.contains(key.hex()) : !OF_FLOW.contains(key.step())));
+
         StepProgress listed = progress.tally("chunks listed");
-        return () -> Streams.stream(Iterables.partition(Iterables.transform(possible, StepKey::hex), LOOKED_UP))
+        return () -> Streams.stream(Iterables.partition(Iterables.transform(sources.kept(), StepKey::hex), LOOKED_UP))
                 .flatMap(keys -> {
                     keys.forEach(key -> listed.finished(0));
                     return keys.stream().map(store.findAll(keys)::get).filter(Objects::nonNull);

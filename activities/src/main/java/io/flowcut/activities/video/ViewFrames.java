@@ -51,7 +51,9 @@ public final class ViewFrames implements FrameSource {
     @Override
     public Plane green(int index) {
         Box region = view.layout().region();
-        if (view.layout().mirrored() || view.hidden(index).isPresent() || !size.equals(new FrameSize(region.width(), region.height()))) {
+        if (view.layout().mirrored()
+                || view.hidden(index).isPresent()
+                || !size.equals(new FrameSize(region.width(), region.height()))) {
             return read(index).green();
         }
         Plane green = whole.green(view.place(index));

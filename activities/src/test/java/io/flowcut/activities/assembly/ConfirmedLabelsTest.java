@@ -95,6 +95,20 @@ class ConfirmedLabelsTest {
     }
 
     @Test
+    void aRaggedMaskIsDoubtfulUnlessItsObjectAlwaysLooksSo() {
+        Rle pieces = square(2, 6).or(square(20, 5));
+
+        assertThat(sorter(LabelSorter.Copy.NONE, track(1, 0.9, FRAMES, t -> t == 4 ? pieces : square(t)))
+                        .at(4)
+                        .confirmed())
+                .isEmpty();
+        assertThat(sorter(LabelSorter.Copy.NONE, walker(0.9), stone(0.9), track(3, 0.9, FRAMES, t -> pieces))
+                        .at(4)
+                        .confirmed())
+                .hasSize(3);
+    }
+
+    @Test
     void aWeakTrackIsRefutedIfTheCopyLacksItAndDoubtfulOtherwise() {
         assertThat(sorter(copy(walker(0.9)), walker(0.9), stone(0.33)).at(3).refuted())
                 .containsExactly(STONE);

@@ -34,15 +34,22 @@ final class HelpPages {
             "Operate a cluster", "worker temporal tracking gc");
 
     private static final Map<String, String> OPTIONS = ImmutableMap.of(
-            "Output", "--out --name --layout --preview --register",
+            "Output",
+            "--out --name --layout --preview --register",
             "Method (by default, objects are found by their motion and appearance)",
-                    "--count --model --detector --learn-from --prompts --preset",
-            "Classes (by default, every track is an \"object\")", "--classes --examples --clusters",
-            "Part of the video", "--start --end --fps --region --ignore --channel --slice",
+            "--count --model --detector --learn-from --prompts --preset",
+            "Classes (by default, every track is an \"object\")",
+            "--classes --examples --clusters",
+            "Self-training",
+            "--scene --sample --rounds",
+            "Part of the video",
+            "--start --end --fps --region --ignore --channel --slice",
             "With --learn-from or --prompts",
-                    "--add-missing --first-frame --prompts-size --prompts-step --prompts-format",
-            "Settings", "--config --set",
-            "On a cluster", "--temporal --again --replace --priority --fairness-key");
+            "--add-missing --first-frame --prompts-size --prompts-step --prompts-format",
+            "Settings",
+            "--config --set",
+            "On a cluster",
+            "--temporal --again --replace --priority --fairness-key");
 
     private HelpPages() {}
 

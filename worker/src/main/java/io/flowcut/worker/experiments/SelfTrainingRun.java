@@ -1,7 +1,6 @@
 package io.flowcut.worker.experiments;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -111,9 +110,7 @@ public final class SelfTrainingRun {
         // Each round of a sample has a training of its own.
         int before = stages.training().config().rounds().sample() == 0
                 ? 0
-                : Iterables.getLast(CollectionSample.read(files, output).parts())
-                                .round()
-                        - 1;
+                : CollectionSample.read(files, output).rounds() - 1;
         ModelPublisher.Summary training =
                 ModelPublisher.Summary.read(files, Location.of(stages.folder(SelfTrainStage.TRAIN)));
         long now = System.currentTimeMillis();

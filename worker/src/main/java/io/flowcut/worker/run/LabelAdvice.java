@@ -47,6 +47,9 @@ record LabelAdvice(Optional<Double> agreement, double steadiness, Optional<Doubl
         if (growth >= MORE) {
             return advice(Advice.PREDICTED, "the model finds more, and its tracks are as steady");
         }
+        if (growth < 1 / MORE) {
+            return advice(Advice.LABELS, "the model finds less");
+        }
         return agreement.get() >= EXACT
                 ? advice(Advice.PREDICTED, "the model reproduces the held-back tracks, and its own are as steady")
                 : advice(Advice.LABELS, "the model finds no more, and its masks differ from the confirmed ones");

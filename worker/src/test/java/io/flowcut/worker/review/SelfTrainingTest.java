@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
@@ -135,6 +136,31 @@ class SelfTrainingTest {
                     .as("a model that fails its check is no champion")
                     .isEmpty();
         }
+    }
+
+    @Test
+    void theModelOfASceneLearnsFromAPackedSampleAndPredictsAllVideos() throws IOException {
+        TwoBoxes.write(folder);
+        Path out = folder.resolve("sampled");
+        storage = List.of("storage.scratch=" + folder.resolve("scratch"));
+
+        String printed = succeed(
+                Map.of(),
+                "self-train",
+                folder.resolve(VIDEO).toString(),
+                folder.resolve("copy").toString(),
+                "--out=" + out,
+                "--count=2",
+                "--scene",
+                "--sample=1",
+                "--layout=packed",
+                "--set=training.steps=2");
+
+        assertThat(LabelRun.in(out.resolve("labels")).orElseThrow().byId()).containsOnlyKeys(VIDEO);
+        assertThat(LabelRun.in(out.resolve("predicted")).orElseThrow().byId()).containsOnlyKeys(VIDEO, "copy");
+        assertThat(printed)
+                .as("two steps teach nothing")
+                .contains("the model fails its check", "neither    copy", "samples these first: copy");
     }
 
     /** The review finds the store by itself, and has the same tracks as the comparison. */

@@ -47,6 +47,11 @@ class ReplayTest {
         assertReplays("efefd03e/" + name, workflowId);
     }
 
+    @Test
+    void theRoundsOfASampleReplay() throws IOException {
+        assertReplays("self-train-sample", "loop");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "3738127/assemble-dataset, dataset",

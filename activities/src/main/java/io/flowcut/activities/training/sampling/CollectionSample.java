@@ -54,6 +54,11 @@ public record CollectionSample(List<Part> parts, List<Nearest> videos) {
         files.write(output.resolve(OutputNames.SAMPLE), out -> out.write(Json.readable(this)));
     }
 
+    /** How many have chosen its parts. */
+    public int rounds() {
+        return parts.stream().mapToInt(Part::round).max().orElse(0);
+    }
+
     /** The parts as videos to label, each with the settings of its video. */
     public List<VideoSource> sources(List<VideoSource> all) {
         Map<String, VideoSource> byId = Maps.uniqueIndex(all, VideoSource::videoId);

@@ -1,7 +1,5 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.video.VideoIndex;
-import io.flowcut.workflows.video.VideoSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +18,7 @@ import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.TestVideo;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.input.InputResolver;
@@ -29,6 +28,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -365,16 +365,19 @@ class FootageTest {
     }
 
     @Test
-void theGreenChannelOfAMirroredViewIsMirroredToo() throws Exception {
- VideoSource source = probe(video(4, t -> scene(WIDTH, HEIGHT, 4 * t)), "").source();
- VideoInfo mirrored = new VideoProber(storage).probe(source.with(source.settings().inMirror()));
+    void theGreenChannelOfAMirroredViewIsMirroredToo() throws Exception {
+        VideoSource source =
+                probe(video(4, t -> scene(WIDTH, HEIGHT, 4 * t)), "").source();
+        VideoInfo mirrored =
+                new VideoProber(storage).probe(source.with(source.settings().inMirror()));
 
- try (FrameSource frames = VideoIndex.open(mirrored.view(), storage)) {
-  assertThat(frames.green(1).values()).isEqualTo(frames.read(1).green().values());
- }
-}
+        try (FrameSource frames = VideoIndex.open(mirrored.view(), storage)) {
+            assertThat(frames.green(1).values())
+                    .isEqualTo(frames.read(1).green().values());
+        }
+    }
 
-@Test
+    @Test
     void whatIsFoundInAMirroredViewComesBackToItsPlaceWithoutTheIgnoredPixels() throws Exception {
         VideoInfo plain =
                 probe(video(4, t -> scene(WIDTH, HEIGHT, 4 * t)), "'region': '20,0,200,100', 'ignore': '20,0,10,50'");
