@@ -87,7 +87,8 @@ def self_trained(name: str, options: str, apart: bool, runs: Runs) -> Iterator[s
         yield line("verdict", json.loads((loop / "comparison.json").read_text())["verdict"])
         if apart:
             flowcut("export", loop / "predicted", "--format", "mot", "--out", folder / "mot" / f"{videos.stem}.txt")
-    yield line(kind, evaluate(kind, truth, folder / ("mot" if apart else "Videos/predicted")))
+    predicted = folder / ("mot" if apart else "Videos/predicted")
+    yield line(kind, evaluate(kind, truth, predicted / "masks" if kind == "tracks" else predicted))
 
 
 def over_copies(clips: str, runs: Runs) -> Iterator[str]:

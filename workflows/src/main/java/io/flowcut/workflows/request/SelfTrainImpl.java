@@ -35,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -88,7 +89,8 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
             done = 0;
             OpenedLabels sample =
                     activities.to("Choose the sample of round " + round).openSample(stages, round, unlike);
-            Round made = round(request, stages, sample, stages.training().inOneRound());
+            SelfTrainResult made =
+                    round(request, stages, sample, stages.training().inOneRound());
             unlike = made.comparison().verdict().orElseThrow().unlike();
             if (unlike.isEmpty() || round == rounds.count()) {
                 return finish(stages, made);
@@ -98,14 +100,8 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
         }
     }
 
-    private record Round(
-            LabelResult labels,
-            AssembleResult dataset,
-            TrainResult training,
-            LabelResult predicted,
-            Comparison comparison) {}
-
-    private Round round(Object request, Stages stages, OpenedLabels first, TrainingRequest asked) {
+    /** Its result has nothing of the parent run in MLflow yet. */
+    private SelfTrainResult round(Object request, Stages stages, OpenedLabels first, TrainingRequest asked) {
         LabelResult labels = child(stages, SelfTrainStage.LABEL, LabelResult.class, request, first);
         if (asked.config().rounds().mirroredCopy()) {
             OpenedLabels copy = activities.to("List the mirrored copies").openCopy(stages, first);
@@ -128,7 +124,12 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
                     .to("Compare the model's labels with the first ones")
                     .compareLabels(stages);
         }
-        return new Round(labels, dataset, training, predicted, comparison);
+        List<String> warnings = Stream.of(
+                        labels.warnings(), dataset.warnings(), training.warnings(), predicted.warnings())
+                .flatMap(List::stream)
+                .toList();
+        String state = labels.counts().skippedVideos() > 0 ? labels.state() : predicted.state();
+        return new SelfTrainResult(state, labels, dataset, training, predicted, comparison, Optional.empty(), warnings);
     }
 
     /** Its settings were checked when the job began. So a worker that does not know one of them is older, and another one is asked. */
@@ -151,25 +152,16 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
         }
     }
 
-    private SelfTrainResult finish(Stages stages, Round last) {
+    private SelfTrainResult finish(Stages stages, SelfTrainResult last) {
         Optional<Comparison.Counts> changes = stages.learning().isPresent()
                 ? Optional.empty()
                 : Optional.of(last.comparison().total());
         Tracked tracked = track(new StagesReached(stages, finished, changes, Stage.FINISHED, ""));
-        LabelResult labels = last.labels();
-        Set<String> warnings = new LinkedHashSet<>(labels.warnings());
-        List.of(
-                        last.dataset().warnings(),
-                        last.training().warnings(),
-                        last.predicted().warnings())
-                .forEach(warnings::addAll);
+        Set<String> warnings = new LinkedHashSet<>(last.warnings());
         tracked.trouble().ifPresent(warnings::add);
-        String state = labels.counts().skippedVideos() > 0
-                ? labels.state()
-                : last.predicted().state();
         return new SelfTrainResult(
-                state,
-                labels,
+                last.state(),
+                last.labels(),
                 last.dataset(),
                 last.training(),
                 last.predicted(),

@@ -161,11 +161,11 @@ class SceneNetworkTest {
 
     @Test
     void aDoubtfulMaskIsNoBackgroundEvenBesideAnObjectInACompleteFrame() {
-        FrameObject object = new FrameObject(Rle.ofBox(new Box(4, 4, 8, 8), 32, 32), 0.9);
-        List<Rle> doubtful = List.of(Rle.ofBox(new Box(12, 4, 8, 8), 32, 32));
+        FrameObject object = new FrameObject(Rle.ofBox(new Box(4, 4, 8, 8), 64, 32), 0.9).with(null, "object", null);
+        List<Rle> doubtful = List.of(Rle.ofBox(new Box(12, 4, 8, 8), 64, 32));
         WholeFrame frame = new WholeFrame(
                 "",
-                32,
+                64,
                 32,
                 List.of(object),
                 true,
@@ -176,7 +176,7 @@ class SceneNetworkTest {
 
         SceneImage image = SceneImage.of(frame, 1, List.of("object"));
 
-        assertThat(List.of(image.owner(11, 8), image.owner(12, 8), image.owner(30, 8)))
+        assertThat(List.of(image.owner(11, 8), image.owner(12, 8), image.owner(60, 8)))
                 .containsExactly(1, (int) SceneImage.DOUBTFUL, (int) SceneImage.BACKGROUND);
     }
 }
