@@ -3,7 +3,7 @@
 
     tools/benchmarks/sampling.py OUT recording|scenes
 
-The recording has 4,800 frames of one arena. The scenes are twelve clips of 60 frames in three arenas that look different.
+The recording has 4,800 frames of one arena. The scenes are twelve clips of 60 frames in three unlike arenas.
 """
 
 import argparse
@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
-from measure import flowcut, result
 from PIL import Image
+
+from measure import flowcut, result
 
 WIDTH, HEIGHT, OBJECTS = 256, 192, 3
 

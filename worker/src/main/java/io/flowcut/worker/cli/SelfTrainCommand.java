@@ -150,7 +150,7 @@ final class SelfTrainCommand extends BaseCommand {
         verdict.score()
                 .ifPresentOrElse(
                         score -> printf(
-                                "the model %s its check, with a score of %.2f on held-back tracks%n",
+                                "the model %s its check, with a score of %.3f on held-back tracks%n",
                                 verdict.passed() ? "passes" : "fails", score),
                         () -> println("the model was not checked, since no confirmed track was held back"));
         String neither = verdict.useNeither() == 0 ? "" : ", neither for " + verdict.useNeither();

@@ -22,7 +22,7 @@ public record TrainedModel(long step, ArtifactRef files, Optional<Validation> va
                 .filter(score -> score < rounds.minScore())
                 .map(score -> String.format(
                         Locale.ROOT,
-                        "the model fails its check: it scores %.2f on the confirmed tracks that were held back, and rounds.minScore is %.2f",
+                        "the model fails its check: it scores %.3f on the confirmed tracks that were held back, and rounds.minScore is %.2f",
                         score,
                         rounds.minScore()));
     }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.training.rounds;
 
+import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.assembly.VideoEvidence.Window;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
@@ -19,8 +20,11 @@ import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Labels the windows that a dataset holds back as {@code flowcut predict} would, and gives the mean of their {@link ModelCheck}s. */
@@ -57,24 +61,32 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                 ModelCheck check = new ModelCheck();
                 check.add(window, predicted, result);
                 scores.accept(check.score());
-                clips.add(range.size(), within(range, window.tracks()), within(range, predicted));
-                samples.offer(i, count, firstFrame(place.video(), window), within(range, predicted));
+                // At a reduced frame rate, rounding may give the model a few other frames than the labels had.
+                Set<Integer> common = window.frames().stream()
+                        .map(VideoEvidence.Frame::frame)
+                        .filter(result.info().labelled()::contains)
+                        .collect(Collectors.toSet());
+                List<Track> found = within(common, range.first(), predicted);
+                clips.add(range.size(), within(common, range.first(), window.tracks()), found);
+                samples.offer(i, count, firstFrame(place.video(), window), found);
             }
         }
         return SegmentValidation.of(clips, 0).scored(scores.getAverage());
     }
 
-    /** With frames that count from the start of the range. */
-    private static List<Track> within(FrameRange range, List<Track> tracks) {
-        return tracks.stream()
-                .map(track -> new Track(
-                        track.id(),
-                        track.score(),
-                        track.masks().stream()
-                                .filter(mask -> range.first() <= mask.frame() && mask.frame() < range.end())
-                                .map(mask -> new TrackMask(mask.frame() - range.first(), mask.mask(), mask.score()))
-                                .toList()))
-                .toList();
+    /** What tracks have in some frames, which are counted from the first one of their window. */
+    private static List<Track> within(Set<Integer> frames, int first, List<Track> tracks) {
+        List<Track> parts = new ArrayList<>();
+        for (Track track : tracks) {
+            List<TrackMask> masks = track.masks().stream()
+                    .filter(mask -> frames.contains(mask.frame()))
+                    .map(mask -> new TrackMask(mask.frame() - first, mask.mask(), mask.score()))
+                    .toList();
+            if (!masks.isEmpty()) {
+                parts.add(new Track(track.id(), track.score(), masks));
+            }
+        }
+        return parts;
     }
 
     private static Example firstFrame(DatasetVideo video, Window window) {
