@@ -304,12 +304,12 @@ public final class Rle {
     }
 
     /** Pixels inside a mask, one below the other. */
-    interface ColumnRuns {
+    public interface ColumnRuns {
         void visit(int x, int top, int length);
     }
 
     /** Far quicker than {@link #forEachPixel}, whose call for each pixel cannot be inlined. */
-    void forEachColumnRun(ColumnRuns visitor) {
+    public void forEachColumnRun(ColumnRuns visitor) {
         int[] runs = counts();
         for (int i = 0, start = 0; i < runs.length; start += runs[i++]) {
             for (int pixel = start; i % 2 == 1 && pixel < start + runs[i]; ) {

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 /** Pixels of a frame with their colours: one object, or several that touch. Not empty, and immutable. */
 public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellipse ellipse) {
     private static final int CHANNELS = 3;
+    private static final int LEVELS = 256;
 
     /** The bins of each channel in an embedding. */
     private static final int BINS = 8;
@@ -60,16 +61,17 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
 
     /** The pixels of a mask whose colours are not known. They are all black, so that place alone tells them apart. */
     static Blob of(Rle mask) {
-        IntStream.Builder inside = IntStream.builder();
-        mask.forEachPixel(inside);
-        int[] pixels = inside.build().toArray();
-        short[] columns = new short[pixels.length];
-        short[] rows = new short[pixels.length];
-        for (int i = 0; i < pixels.length; i++) {
-            columns[i] = (short) (pixels[i] % mask.width());
-            rows[i] = (short) (pixels[i] / mask.width());
-        }
-        return of(columns, rows, new byte[CHANNELS * pixels.length]);
+        short[] columns = new short[(int) mask.area()];
+        short[] rows = new short[columns.length];
+        int[] filled = {0};
+        mask.forEachColumnRun((x, top, length) -> {
+            for (int i = 0; i < length; i++) {
+                columns[filled[0] + i] = (short) x;
+                rows[filled[0] + i] = (short) (top + i);
+            }
+            filled[0] += length;
+        });
+        return of(columns, rows, new byte[CHANNELS * columns.length]);
     }
 
     /** The pixels of a mask in an image of its size. */
@@ -124,6 +126,19 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
         return mean;
     }
 
+    /** The mean of {@link #colourDistance} from the mean colour. */
+    double colourVariance(double[] meanColour) {
+        long squares = 0;
+        for (byte level : colours) {
+            squares += (long) (level & 0xff) * (level & 0xff);
+        }
+        double variance = (double) squares / colours.length;
+        for (double mean : meanColour) {
+            variance -= mean * mean / CHANNELS;
+        }
+        return variance;
+    }
+
     /** The mean square of the difference between the channels of a pixel and those of a colour. */
     double colourDistance(int pixel, double[] colour) {
         double sum = 0;
@@ -139,30 +154,51 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
      * between the two nearest bins, so that a small change of light moves little.
      */
     public Embedding appearance() {
-        double[] counts = new double[CHANNELS * BINS];
-        for (int i = 0; i < colours.length; i++) {
-            double place = (colours[i] & 0xff) / 256.0 * (BINS - 1);
-            int lower = (int) place;
-            counts[i % CHANNELS * BINS + lower] += 1 - (place - lower);
-            counts[i % CHANNELS * BINS + lower + 1] += place - lower;
+        // In whole parts of a pixel, since sums of integers are several times as fast.
+        long[] counts = new long[CHANNELS * BINS];
+        for (int channel = 0; channel < CHANNELS; channel++) {
+            for (int i = channel; i < colours.length; i += CHANNELS) {
+                int place = (colours[i] & 0xff) * (BINS - 1);
+                int lower = channel * BINS + (place >> Byte.SIZE);
+                counts[lower] += LEVELS - (place & 0xff);
+                counts[lower + 1] += place & 0xff;
+            }
         }
         float[] roots = new float[counts.length];
         for (int bin = 0; bin < roots.length; bin++) {
-            roots[bin] = (float) Math.sqrt(counts[bin]);
+            roots[bin] = (float) Math.sqrt((double) counts[bin] / LEVELS);
         }
         return Embedding.of(roots);
     }
 
     /** The distance from a point to its nearest pixel. */
     double gap(double x, double y) {
+        // Most points are expected centres, which lie on the blob.
+        int column = (int) Math.round(x);
+        int row = (int) Math.round(y);
+        if (has(column, row)) {
+            return Math.sqrt((column - x) * (column - x) + (row - y) * (row - y));
+        }
         double least = Double.POSITIVE_INFINITY;
-        for (int i = 0; i < area(); i++) {
+        for (int i = 0; i < columns.length; i++) {
             double squares = (columns[i] - x) * (columns[i] - x) + (rows[i] - y) * (rows[i] - y);
             if (squares < least) {
                 least = squares;
             }
         }
         return Math.sqrt(least);
+    }
+
+    private boolean has(int column, int row) {
+        if (!box.meets(new Box(column, row, 1, 1))) {
+            return false;
+        }
+        for (int i = 0; i < columns.length; i++) {
+            if (columns[i] == column && rows[i] == row) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Of a mask, that is the number of its pixels inside. */
@@ -196,17 +232,25 @@ public record Blob(short[] columns, short[] rows, byte[] colours, Box box, Ellip
                 places,
                 column -> Math.max(0, Math.min(own.width() - 1, (large.left() + column + 0.5) / across - 0.5))
                         - padded.left());
-        for (int row = 0, i = 0; row < large.height(); row++) {
-            double y = Math.max(0, Math.min(own.height() - 1, (large.top() + row + 0.5) / down - 0.5)) - padded.top();
-            for (int column = 0; column < large.width(); column++, i++) {
+        double[][] widened = new double[padded.height()][places.length];
+        for (int row = 0; row < widened.length; row++) {
+            for (int column = 0; column < places.length; column++) {
                 double x = places[column];
-                int at = ((int) y) * padded.width() + (int) x;
-                int below = at + padded.width();
-                double upper = inside[at] + (x - (int) x) * (inside[at + 1] - inside[at]);
-                double lower = inside[below] + (x - (int) x) * (inside[below + 1] - inside[below]);
-                mask.pixels()[i] = (byte) (upper + (y - (int) y) * (lower - upper) > 0.5 ? 1 : 0);
+                int at = row * padded.width() + (int) x;
+                widened[row][column] = inside[at] + (x - (int) x) * (inside[at + 1] - inside[at]);
             }
         }
+        for (int row = 0; row < large.height(); row++) {
+            double y = Math.max(0, Math.min(own.height() - 1, (large.top() + row + 0.5) / down - 0.5)) - padded.top();
+            threshold(widened[(int) y], widened[(int) y + 1], y - (int) y, mask.pixels(), row * large.width());
+        }
         return new BoxedMask(large, mask).inFrame(frame.width(), frame.height());
+    }
+
+    /** Writes a row of a mask that lies between two rows of values. */
+    private static void threshold(double[] upper, double[] lower, double down, byte[] mask, int first) {
+        for (int column = 0; column < upper.length; column++) {
+            mask[first + column] = (byte) (upper[column] + down * (lower[column] - upper[column]) > 0.5 ? 1 : 0);
+        }
     }
 }

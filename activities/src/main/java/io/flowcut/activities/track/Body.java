@@ -108,10 +108,7 @@ final class Body implements Footprint {
         whole = ellipse;
         area = pixels.area();
         colour = pixels.meanColour();
-        variance = LEAST_VARIANCE;
-        for (int i = 0; i < pixels.area(); i++) {
-            variance += pixels.colourDistance(i, colour) / pixels.area();
-        }
+        variance = LEAST_VARIANCE + pixels.colourVariance(colour);
         miss = FIRST_MISS * size();
     }
 
