@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * decodes from there. Which frame came out is told by its time stamp; where a seek lands wrong, or the stamp is ambiguous, decoding starts
  * again at the beginning. Not thread-safe.
  */
-final class FileCursor implements AutoCloseable {
+public final class FileCursor implements AutoCloseable {
     /** The position before the first frame. */
     static final int NONE = -1;
 
     private static final int UNKNOWN = -2;
 
-    private final VideoIndex.File index;
+    private final long[] timestamps;
+    private final int[] keyFrames;
+    private final boolean rising;
     private final Supplier<VideoDecoder> opener;
 
     /** Where time stamps are missing or do not rise, as in AVI files with B-frames, it holds until a seek fails. */
@@ -35,14 +37,19 @@ final class FileCursor implements AutoCloseable {
     private boolean skippable;
 
     /**
+     * @param timestamps of the frames, as {@link VideoIndex.File} has them, like the key frames
+     * @param rising whether the time stamps rise strictly
      * @param damaged whether some packets cannot be decoded, so that only rising time stamps are trusted
      * @param opener is called by the first move, since it may have to fetch the file
      */
-    FileCursor(VideoIndex.File index, boolean damaged, Supplier<VideoDecoder> opener) {
-        this.index = index;
+    public FileCursor(
+            long[] timestamps, int[] keyFrames, boolean rising, boolean damaged, Supplier<VideoDecoder> opener) {
+        this.timestamps = timestamps;
+        this.keyFrames = keyFrames;
+        this.rising = rising;
         this.opener = opener;
-        seekable = index.seekable() || !damaged;
-        skippable = index.seekable();
+        seekable = rising || !damaged;
+        skippable = rising;
     }
 
     /** The frame that the decoder holds; negative where it holds none. */
@@ -50,7 +57,7 @@ final class FileCursor implements AutoCloseable {
         return current;
     }
 
-    VideoDecoder decoder() {
+    public VideoDecoder decoder() {
         if (decoder == null) {
             decoder = opener.get();
             if (decoder.container().isRaw()) {
@@ -71,7 +78,17 @@ final class FileCursor implements AutoCloseable {
      * @param skip whether frames on the way may be left out where no other depends on them
      * @param decoded is told each frame on the way, while the decoder holds it
      */
-    boolean moveTo(int wanted, boolean skip, IntConsumer decoded) {
+    public boolean moveTo(int wanted, boolean skip, IntConsumer decoded) {
+        try {
+            return move(wanted, skip, decoded);
+        } catch (RuntimeException | Error e) {
+            // A decoder whose file could not be fetched has lost packets, and other readers may share this cursor.
+            close();
+            throw e;
+        }
+    }
+
+    private boolean move(int wanted, boolean skip, IntConsumer decoded) {
         skipping = skip && skippable;
         // It tells whether the file can be sought in.
         decoder();
@@ -83,7 +100,7 @@ final class FileCursor implements AutoCloseable {
         if (seekable && key > 0 && (seek(key, wanted, decoded) || seek(lastKeyAtOrBefore(key - 1), wanted, decoded))) {
             return true;
         }
-        if (key > 0 && !index.seekable()) {
+        if (key > 0 && !rising) {
             seekable = false;
         }
         close();
@@ -92,15 +109,15 @@ final class FileCursor implements AutoCloseable {
     }
 
     private int lastKeyAtOrBefore(int frame) {
-        int slot = Bisection.lastAtOrBefore(index.keyFrames(), frame);
-        return slot < 0 ? NONE : index.keyFrames()[slot];
+        int slot = Bisection.lastAtOrBefore(keyFrames, frame);
+        return slot < 0 ? NONE : keyFrames[slot];
     }
 
     private boolean seek(int key, int wanted, IntConsumer decoded) {
         current = UNKNOWN;
         if (key < 0
-                || frameAt(index.timestamps()[key]) != key
-                || !decoder().seek(index.timestamps()[key])
+                || frameAt(timestamps[key]) != key
+                || !decoder().seek(timestamps[key])
                 || !decoder().next()) {
             return false;
         }
@@ -115,23 +132,22 @@ final class FileCursor implements AutoCloseable {
 
     /** The frame with a time stamp; negative where the stamp does not tell it. */
     private int frameAt(long timestamp) {
-        if (index.seekable()) {
-            return Arrays.binarySearch(index.timestamps(), timestamp);
+        if (rising) {
+            return Arrays.binarySearch(timestamps, timestamp);
         }
-        int last = Longs.lastIndexOf(index.timestamps(), timestamp);
-        boolean unique = timestamp != Long.MIN_VALUE && last == Longs.indexOf(index.timestamps(), timestamp);
+        int last = Longs.lastIndexOf(timestamps, timestamp);
+        boolean unique = timestamp != Long.MIN_VALUE && last == Longs.indexOf(timestamps, timestamp);
         return unique || decoder().container().isRaw() ? last : UNKNOWN;
     }
 
     /** Stamps that FFmpeg guesses may be shifted after a seek. The key frame would then not be where the index has it. */
     private boolean confirms(int landed) {
-        return index.seekable()
+        return rising
                 || decoder().container().isRaw()
                 || (decoder().isKeyFrame() && lastKeyAtOrBefore(landed) == landed);
     }
 
     private boolean forward(int wanted, IntConsumer decoded) {
-        long[] timestamps = index.timestamps();
         while (current < wanted) {
             boolean more = skipping
                     ? decoder().nextTowards(timestamps[wanted])

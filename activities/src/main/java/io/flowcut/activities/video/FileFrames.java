@@ -1,5 +1,7 @@
 package io.flowcut.activities.video;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -11,16 +13,22 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
+import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.activities.video.probe.FileProbe;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Frames of a video file, as it was when it was probed. */
 final class FileFrames implements FrameSource {
     private static final int THREADS = 1;
+
+    /** Of large files that have been copied since they were probed. */
+    private static final Cache<FileSystem.Entry, String> DIGESTS =
+            Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
 
     private final Storage storage;
     private final Location file;
@@ -45,7 +53,10 @@ final class FileFrames implements FrameSource {
         file = Location.of(info.source().uri());
         this.size = size;
         content = index.content() == null ? info.digest() : index.content();
-        var opened = file.path().map(path -> asProbed(storage, file, index.size(), index.modifiedMillis(), content));
+        boolean copied = file.path().isEmpty() && index.size() <= VideoBytes.LARGEST_COPY;
+        Optional<FileSystem.Entry> opened = copied
+                ? Optional.empty()
+                : Optional.of(asProbed(storage, file, index.size(), index.modifiedMillis(), content));
         shared = new SharedDecoders.File(info.digest(), opened, (long) info.width() * info.height());
         NativeLibraries.loadVideo();
         converter = new FrameConverter();
@@ -60,23 +71,46 @@ final class FileFrames implements FrameSource {
         // A copy of the file may have another time; then the content decides.
         if (entry.size() == size
                 && (entry.modified().toEpochMilli() == modifiedMillis
-                        || Sha256.of(storage.files(), file, bytes -> {}).equals(content))) {
+                        || digest(storage, entry).equals(content))) {
             return entry;
         }
         throw changed(file);
+    }
+
+    /** A video is opened for each chunk, and is read whole only for the first. */
+    private static String digest(Storage storage, FileSystem.Entry entry) {
+        String digest = DIGESTS.getIfPresent(entry);
+        if (digest == null) {
+            digest = Sha256.of(storage.files(), entry.location(), bytes -> {});
+            if (entry.size() > VideoBytes.LARGEST_COPY) {
+                DIGESTS.put(entry, digest);
+            }
+        }
+        return digest;
     }
 
     private static FlowCutException changed(Location file) {
         return FlowCutException.badInput(file, "the video is gone or changed since it was probed");
     }
 
-    /** Scratch may drop a copy between two openings; then it comes again. */
+    private FileCursor cursor() {
+        return new FileCursor(index.timestamps(), index.keyFrames(), index.seekable(), damaged, this::open);
+    }
+
     private VideoDecoder open() {
+        VideoDecoder opened = new VideoDecoder(bytes(), file.toString(), new Codecs(storage.extraCodecs()), THREADS);
+        return index.content() == null ? opened.unmirrored() : opened;
+    }
+
+    /** Scratch may drop a copy between two openings; then it comes again. */
+    private VideoBytes bytes() {
+        if (file.path().isEmpty() && shared.entry().isPresent()) {
+            return new VideoBytes.InBlocks(storage, shared.entry().get());
+        }
         Path path = file.path()
                 .or(() -> storage.scratch().local(storage.files(), file, content))
                 .orElseThrow(() -> changed(file));
-        VideoDecoder opened = new VideoDecoder(path, file.toString(), new Codecs(storage.extraCodecs()), THREADS);
-        return index.content() == null ? opened.unmirrored() : opened;
+        return new VideoBytes.OnDisk(path);
     }
 
     @Override
@@ -95,11 +129,11 @@ final class FileFrames implements FrameSource {
 
     private DecodedFrame decode(int wanted) {
         Objects.checkIndex(wanted, index.frames());
-        if (shared.entry().isPresent() && !storage.files().stat(file).equals(shared.entry())) {
+        if (file.path().isPresent() && !storage.files().stat(file).equals(shared.entry())) {
             throw changed(file);
         }
         boolean passing = !damaged && pattern.passesThrough(wanted);
-        return decoders.read(shared, wanted, passing, () -> new FileCursor(index, damaged, this::open))
+        return decoders.read(shared, wanted, passing, this::cursor)
                 .orElseThrow(() -> FlowCutException.badInput(
                         file, "frame " + wanted + " cannot be decoded as it was when the video was probed"));
     }

@@ -47,7 +47,7 @@ public final class SharedDecoders implements AutoCloseable {
 
     /**
      * @param digest tells its content, and how that is read
-     * @param entry where it lies on a disk and when it was written, so that no decoder outlives that; empty for a copy in scratch
+     * @param entry where it lies and when it was written, so that no decoder outlives that; empty for a copy in scratch
      * @param pixels of a frame
      */
     record File(String digest, Optional<FileSystem.Entry> entry, long pixels) {}

@@ -64,6 +64,10 @@ public class Storage implements AutoCloseable {
         connections.check(folder);
     }
 
+    StorageListener listener() {
+        return listener;
+    }
+
     /** Codecs whose videos this process reads beside the usual ones. */
     public Set<String> extraCodecs() {
         return options.extraCodecs();

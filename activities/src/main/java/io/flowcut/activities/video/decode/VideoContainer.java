@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -43,6 +44,10 @@ public final class VideoContainer implements AutoCloseable {
                     + "cavsvideo,avs2,avs3,apv";
 
     private final AVFormatContext container;
+
+    /** Empty for a file on a disk, which FFmpeg reads itself. */
+    private final Optional<BlockInput> input;
+
     private int stream;
     private boolean raw;
     private long packets;
@@ -56,12 +61,27 @@ public final class VideoContainer implements AutoCloseable {
      * @throws FlowCutException of type BadInput when the file is missing, no video, or of a kind that is not known;
      *     of type NativeLibrary when FFmpeg does not load on this machine
      */
-    public VideoContainer(Path path, String file, Codecs codecs) {
+    public VideoContainer(VideoBytes bytes, String file, Codecs codecs) {
         NativeLibraries.loadVideo();
-        container = new AVFormatContext(null);
         avutil.av_log_set_level(avutil.AV_LOG_QUIET);
-        checkFile(path, file);
-        boolean opened = open(path, codecs);
+        String name = "";
+        if (bytes instanceof VideoBytes.InBlocks blocks) {
+            input = Optional.of(new BlockInput(blocks.open()));
+            container = avformat.avformat_alloc_context().pb(input.get().context());
+        } else {
+            Path path = ((VideoBytes.OnDisk) bytes).path();
+            checkFile(path, file);
+            name = path.toAbsolutePath().toString();
+            input = Optional.empty();
+            container = new AVFormatContext(null);
+        }
+        boolean opened;
+        try {
+            opened = open(name, codecs);
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
         if (!opened || stream < 0) {
             close();
             throw FlowCutException.badInput(
@@ -77,7 +97,7 @@ public final class VideoContainer implements AutoCloseable {
     /** Whether a file on this machine holds a video, and not sound alone. */
     public static boolean holdsVideo(Path path) {
         try {
-            new VideoContainer(path, path.toString(), new Codecs(Set.of())).close();
+            new VideoContainer(new VideoBytes.OnDisk(path), path.toString(), new Codecs(Set.of())).close();
             return true;
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
@@ -97,17 +117,16 @@ public final class VideoContainer implements AutoCloseable {
         }
     }
 
-    private boolean open(Path path, Codecs codecs) {
+    private boolean open(String path, Codecs codecs) {
         AVDictionary options = new AVDictionary(null);
         avutil.av_dict_set(options, "protocol_whitelist", "file", 0);
         avutil.av_dict_set(options, "format_whitelist", KNOWN, 0);
         // The search for stream information decodes every stream, also sound and covers. Nested demuxers inherit
         // the lists.
         avutil.av_dict_set(options, "codec_whitelist", codecs.decoders(), 0);
-        int result =
-                avformat.avformat_open_input(container, path.toAbsolutePath().toString(), null, options);
+        int result = avformat.avformat_open_input(container, path, null, options);
         avutil.av_dict_free(options);
-        if (result < 0 || avformat.avformat_find_stream_info(container, (AVDictionary) null) < 0) {
+        if (!succeeded(result) || !succeeded(avformat.avformat_find_stream_info(container, (AVDictionary) null))) {
             return false;
         }
         stream = avformat.av_find_best_stream(container, avutil.AVMEDIA_TYPE_VIDEO, -1, -1, (AVCodec) null, 0);
@@ -117,6 +136,12 @@ public final class VideoContainer implements AutoCloseable {
         }
         raw = (container.iformat().flags() & avformat.AVFMT_NOTIMESTAMPS) != 0;
         return true;
+    }
+
+    /** Whether a call of FFmpeg did. If the file could not be fetched for it, that is thrown. */
+    private boolean succeeded(int result) {
+        input.ifPresent(BlockInput::rethrow);
+        return result >= 0;
     }
 
     /** What the decoder has to know; valid as long as this is open. */
@@ -131,7 +156,7 @@ public final class VideoContainer implements AutoCloseable {
 
     /** Reads the next packet of the video; false at the end. */
     public boolean read(AVPacket packet) {
-        while (avformat.av_read_frame(container, packet) >= 0) {
+        while (succeeded(avformat.av_read_frame(container, packet))) {
             boolean usable = !awaitsKeyFrame || (packet.flags() & avcodec.AV_PKT_FLAG_KEY) != 0;
             if (packet.stream_index() == stream && usable) {
                 awaitsKeyFrame = false;
@@ -150,11 +175,11 @@ public final class VideoContainer implements AutoCloseable {
     boolean seek(long timestamp) {
         if (!raw) {
             awaitsKeyFrame = true;
-            return avformat.av_seek_frame(container, stream, timestamp, avformat.AVSEEK_FLAG_BACKWARD) >= 0;
+            return succeeded(avformat.av_seek_frame(container, stream, timestamp, avformat.AVSEEK_FLAG_BACKWARD));
         }
         // Packets are split, not decoded, on the way, which takes a hundredth of the time.
         if (packets > timestamp) {
-            if (avformat.av_seek_frame(container, stream, 0, avformat.AVSEEK_FLAG_BYTE) < 0) {
+            if (!succeeded(avformat.av_seek_frame(container, stream, 0, avformat.AVSEEK_FLAG_BYTE))) {
                 return false;
             }
             packets = 0;
@@ -250,5 +275,6 @@ public final class VideoContainer implements AutoCloseable {
         if (!container.isNull()) {
             avformat.avformat_close_input(container);
         }
+        input.ifPresent(BlockInput::close);
     }
 }

@@ -3,7 +3,6 @@ package io.flowcut.activities.video.decode;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.workflows.error.FlowCutException;
-import java.nio.file.Path;
 import org.bytedeco.ffmpeg.avcodec.AVCodec;
 import org.bytedeco.ffmpeg.avcodec.AVCodecContext;
 import org.bytedeco.ffmpeg.avcodec.AVCodecParameters;
@@ -40,8 +39,8 @@ public final class VideoDecoder implements AutoCloseable {
      * @throws FlowCutException of type BadInput when the file is missing, no video, or of a kind that is not known or not allowed;
      *     of type NativeLibrary when FFmpeg does not load on this machine
      */
-    public VideoDecoder(Path path, String file, Codecs codecs, int threads) {
-        container = new VideoContainer(path, file, codecs);
+    public VideoDecoder(VideoBytes bytes, String file, Codecs codecs, int threads) {
+        container = new VideoContainer(bytes, file, codecs);
         packet = avcodec.av_packet_alloc();
         frame = avutil.av_frame_alloc();
         codec = new AVCodecContext(null);

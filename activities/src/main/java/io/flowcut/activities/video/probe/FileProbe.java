@@ -6,13 +6,13 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.ToneMap;
+import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.workflows.config.FootageConfig;
@@ -21,16 +21,14 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.bytedeco.ffmpeg.avcodec.AVPacket;
@@ -41,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Notes the time stamp of every frame of a video file; memory does not grow but for the time stamps. It decodes all frames, or reads
  * the packets without decoding them.
  */
-public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selection, StepProgress progress) {
+public record FileProbe(
+        Storage storage, FileSystem.Entry entry, Selection selection, ProbeCache cache, StepProgress progress) {
     /** How the warning about packets that cannot be decoded begins. */
     public static final String DAMAGED = "the file is damaged: ";
 
@@ -57,7 +56,7 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
         COUNT
     }
 
-    private record Frames(long[] timestamps, int[] keyFrames, List<String> warnings) {
+    record Frames(long[] timestamps, int[] keyFrames, List<String> warnings) {
         /** Whether every frame has a time stamp, and these rise strictly. */
         boolean rise() {
             return timestamps[0] != Long.MIN_VALUE
@@ -69,12 +68,9 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
         Location place = entry.location();
         String file = place.toString();
         FootageConfig settings = selection.source().settings();
-        // A copy of a long video takes longer than a step may go without a sign of life.
-        Path path = place.path()
-                .or(() -> storage.scratch()
-                        .fetch(storage.files(), place, progress.countingBytes("fetched", entry.size())))
-                .orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
-        try (VideoDecoder decoder = new VideoDecoder(path, file, new Codecs(storage.extraCodecs()), THREADS)) {
+        VideoBytes bytes = bytes();
+        Supplier<VideoDecoder> opener = () -> new VideoDecoder(bytes, file, new Codecs(storage.extraCodecs()), THREADS);
+        try (VideoDecoder decoder = opener.get()) {
             if (!decoder.next()) {
                 throw FlowCutException.badInput(file, "the video has no frame that can be decoded");
             }
@@ -91,11 +87,12 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
             Optional<Survey> survey = decodes && !settings.restricts() ? Optional.of(new Survey()) : Optional.empty();
             // Refuses a wrong region before the file is read.
             selection.layout(LabelledFrames.all(1), size);
+            Supplier<Frames> decoded = () -> new DecodingPass(decoder, survey, cache, progress).process(file, opener);
             Frames frames = decodes || decoder.container().isRaw()
-                    ? decode(decoder, survey)
-                    : list(path, decoder.timestamp()).orElseGet(() -> decode(decoder, survey));
+                    ? decoded.get()
+                    : list(bytes, decoder.timestamp()).orElseGet(decoded);
             int[] timeBase = decoder.container().timeBase();
-            long[] times = times(path, decoder.container(), frames);
+            long[] times = times(bytes, decoder.container(), frames);
             Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
                     entry.size(),
                     entry.modified().toEpochMilli(),
@@ -110,7 +107,7 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
                     times);
             // The same for a wrong range, before the file is read once more.
             selection.frames(index.apply(null));
-            String content = effort == Effort.COUNT ? "" : digest(path);
+            String content = effort == Effort.COUNT ? "" : digest(bytes);
             if (place.path().isPresent() && !storage.files().stat(place).equals(Optional.of(entry))) {
                 throw FlowCutException.badInput(file, "the file changed while it was read");
             }
@@ -121,37 +118,16 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
         }
     }
 
-    /** The frame that the decoder holds, and all after it. */
-    private Frames decode(VideoDecoder decoder, Optional<Survey> survey) {
-        FrameSize size = decoder.size();
-        Orientation orientation = decoder.orientation();
-        StepProgress decoded = progress.counting(
-                "frames decoded", Math.max(0, decoder.container().declaredFrames()));
-        LongStream.Builder timestamps = LongStream.builder();
-        BitSet keyFrames = new BitSet();
-        List<String> warnings = new ArrayList<>();
-        int frames = 0;
-        try (FrameConverter converter = new FrameConverter()) {
-            do {
-                if (warnings.isEmpty() && !decoder.size().equals(size)) {
-                    warnings.add("the size changes to " + decoder.size() + " at frame " + frames
-                            + "; all frames are labelled at " + size + ", the size of the first");
-                }
-                survey.ifPresent(one ->
-                        one.add(SmallImage.of(decoder.frame(), size.turned(orientation), converter), orientation));
-                timestamps.add(decoder.timestamp());
-                keyFrames.set(frames++, decoder.isKeyFrame());
-                decoded.finished(frames);
-            } while (decoder.next());
+    private VideoBytes bytes() {
+        Location place = entry.location();
+        if (place.path().isEmpty() && entry.size() > VideoBytes.LARGEST_COPY) {
+            return new VideoBytes.InBlocks(storage, entry);
         }
-        if (decoder.damaged() > 0) {
-            warnings.add(DAMAGED + decoder.damaged() + " packets could not be decoded");
-        }
-        long declared = decoder.container().declaredFrames();
-        if (frames < declared) {
-            warnings.add(frames + " of the " + declared + " frames that the file declares were found");
-        }
-        return new Frames(timestamps.build().toArray(), keyFrames.stream().toArray(), warnings);
+        Path path = place.path()
+                .or(() -> storage.scratch()
+                        .fetch(storage.files(), place, progress.countingBytes("fetched", entry.size())))
+                .orElseThrow(() -> FlowCutException.badInput(place, "no such file"));
+        return new VideoBytes.OnDisk(path);
     }
 
     /**
@@ -159,12 +135,12 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
      *
      * @param first time stamp of the first frame that can be decoded
      */
-    private Optional<Frames> list(Path path, long first) {
+    private Optional<Frames> list(VideoBytes bytes, long first) {
         LongStream.Builder shown = LongStream.builder();
         Set<Long> keys = new HashSet<>();
         StepProgress listed = progress.tally("frames listed");
         AVPacket packet = avcodec.av_packet_alloc();
-        try (VideoContainer container = container(path)) {
+        try (VideoContainer container = container(bytes)) {
             while (container.read(packet)) {
                 long timestamp = packet.pts();
                 int flags = packet.flags();
@@ -188,7 +164,7 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
     }
 
     /** The times of the frames where their stamps are none, as {@link VideoIndex.File} has them. */
-    private long @Nullable [] times(Path path, VideoContainer decoded, Frames frames) {
+    private long @Nullable [] times(VideoBytes bytes, VideoContainer decoded, Frames frames) {
         if (decoded.lacksRate()) {
             return new long[0];
         }
@@ -196,7 +172,7 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
             return null;
         }
         StepProgress listed = progress.tally("frames listed");
-        try (VideoContainer container = container(path)) {
+        try (VideoContainer container = container(bytes)) {
             long[] packets = container.packetTimes(() -> listed.finished(0));
             // Frames are stored in another order than they are shown, but the nth that is shown has the time of the nth
             // that is stored.
@@ -207,12 +183,12 @@ public record FileProbe(Storage storage, FileSystem.Entry entry, Selection selec
         }
     }
 
-    private VideoContainer container(Path path) {
-        return new VideoContainer(path, entry.location().toString(), new Codecs(storage.extraCodecs()));
+    private VideoContainer container(VideoBytes bytes) {
+        return new VideoContainer(bytes, entry.location().toString(), new Codecs(storage.extraCodecs()));
     }
 
-    private String digest(Path path) {
-        try (InputStream in = Files.newInputStream(path)) {
+    private String digest(VideoBytes bytes) {
+        try (InputStream in = bytes.open()) {
             return new Sha256()
                     .stream(in, progress.countingBytes("hashed", entry.size())).hex();
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.video.probe;
 
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the long pauses of a fixed camera, in which nothing changes but its noise. {@link RepeatFinder} keeps such frames: it has to
@@ -29,16 +30,46 @@ final class IdleFinder {
 
     private final BitSet idle = new BitSet();
 
-    /** The blocks of the frame that the current pause began with, and its number. */
-    private int[] reference = new int[0];
+    /** The frame that the current pause began with, and its number. */
+    private @Nullable Blocks reference;
 
     private int first;
     private int frames;
 
+    /** The row of blocks in which a plain change was last seen. What moves is most likely still there, which spares the other rows. */
+    private int busyRow;
+
+    /** The sums of the levels of the blocks of a frame. A row of them is added up when it is first needed. */
+    private static final class Blocks {
+        private final SmallImage image;
+        private final int[][] rows;
+
+        Blocks(SmallImage image) {
+            this.image = image;
+            rows = new int[image.height() / BLOCK][];
+        }
+
+        int[] row(int row) {
+            int[] sums = rows[row];
+            if (sums == null) {
+                int width = image.width();
+                sums = new int[width / BLOCK];
+                for (int column = 0; column < sums.length; column++) {
+                    int corner = BLOCK * (row * width + column);
+                    long upper = PackedLevels.fourByTwo(image.levels(), corner, width);
+                    long lower = PackedLevels.fourByTwo(image.levels(), corner + 2 * width, width);
+                    sums[column] = PackedLevels.sum(upper) + PackedLevels.sum(lower);
+                }
+                rows[row] = sums;
+            }
+            return sums;
+        }
+    }
+
     /** Takes the next frame. */
     void add(SmallImage image) {
-        int[] blocks = blocks(image);
-        if (frames == 0 || differs(blocks)) {
+        Blocks blocks = new Blocks(image);
+        if (reference == null || differ(reference, blocks)) {
             endPause(MARGIN);
             reference = blocks;
             first = frames;
@@ -58,37 +89,27 @@ final class IdleFinder {
         }
     }
 
-    /** The sum of the levels of each block. */
-    private static int[] blocks(SmallImage image) {
-        int width = image.width();
-        int columns = width / BLOCK;
-        int[] sums = new int[columns * (image.height() / BLOCK)];
-        byte[] levels = image.levels();
-        for (int row = 0; row < image.height() / BLOCK; row++) {
-            for (int column = 0; column < columns; column++) {
-                int corner = BLOCK * (row * width + column);
-                long upper = PackedLevels.fourByTwo(levels, corner, width);
-                long lower = PackedLevels.fourByTwo(levels, corner + 2 * width, width);
-                sums[row * columns + column] = PackedLevels.sum(upper) + PackedLevels.sum(lower);
-            }
-        }
-        return sums;
-    }
-
     /** Whether a block has changed by more than noise. The median block tells the noise, since objects hardly move it. */
-    private boolean differs(int[] blocks) {
+    private boolean differ(Blocks before, Blocks after) {
         int[] histogram = new int[PIXELS * MOST_LIMIT + 1];
         int most = 0;
-        for (int i = 0; i < blocks.length; i++) {
-            int change = Math.abs(blocks[i] - reference[i]);
-            if (change >= histogram.length) {
-                return true;
+        int blocks = 0;
+        for (int i = 0; i < after.rows.length; i++) {
+            int row = (busyRow + i) % after.rows.length;
+            int[] earlier = before.row(row);
+            int[] later = after.row(row);
+            for (int column = 0; column < later.length; column++, blocks++) {
+                int change = Math.abs(later[column] - earlier[column]);
+                if (change >= histogram.length) {
+                    busyRow = row;
+                    return true;
+                }
+                histogram[change]++;
+                most = Math.max(most, change);
             }
-            histogram[change]++;
-            most = Math.max(most, change);
         }
         int median = 0;
-        for (int below = histogram[0]; 2 * below < blocks.length; below += histogram[median]) {
+        for (int below = histogram[0]; 2 * below < blocks; below += histogram[median]) {
             median++;
         }
         return most > PIXELS * LEAST_LIMIT + MEDIANS * median;

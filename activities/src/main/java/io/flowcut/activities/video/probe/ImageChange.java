@@ -1,5 +1,6 @@
 package io.flowcut.activities.video.probe;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +76,7 @@ record ImageChange(double moved, double mean) {
         private void sumRow(int row) {
             int top = Math.max(1, CELL * row);
             int bottom = Math.min(height - 1, CELL * (row + 1));
-            for (int column = 0; column < columns; column++) {
+            for (int column = firstChange(top, bottom) / CELL; column < columns; column++) {
                 long inside = (column == 0 ? -1L << Byte.SIZE : -1L)
                         & (CELL * (column + 1) == width ? -1L >>> Byte.SIZE : -1L);
                 int sum = 0;
@@ -93,6 +94,16 @@ record ImageChange(double moved, double mean) {
                 bounds[row * columns + column] = sum * PackedLevels.ceiling(bits);
                 difference += sum;
             }
+        }
+
+        /** The first column in which any of some lines differ, or the width. The JDK compares many pixels at a time. */
+        private int firstChange(int top, int bottom) {
+            int first = width;
+            for (int line = top * width; line < bottom * width; line += width) {
+                int found = Arrays.mismatch(before, line, line + first, after, line, line + first);
+                first = found < 0 ? first : found;
+            }
+            return first;
         }
 
         double mean() {

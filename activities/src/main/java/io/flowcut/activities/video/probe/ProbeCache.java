@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param settled whether the files are old enough to be remembered
  */
 record ProbeCache(ArtifactStore store, String key, boolean settled) {
-    private static final String VERSION = "probe-8";
+    private static final String VERSION = "probe-9";
     private static final String INDEX = "index";
     private static final String DISTINCT = "distinct";
     private static final Duration SETTLED = Duration.ofSeconds(3);
@@ -39,6 +39,11 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
                 .allMatch(file ->
                         file.location().path().isEmpty() || file.modified().isBefore(latest));
         return new ProbeCache(store, digest.hex(), settled);
+    }
+
+    /** For a question that must not write to the store. It knows nothing, and remembers nothing. */
+    static ProbeCache unused(ArtifactStore store) {
+        return new ProbeCache(store, "", /* settled= */ false);
     }
 
     /** What was found out, if it is remembered and its indices are still in the store. */
@@ -65,7 +70,7 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
                 : StoredJson.find(store, key("digest"), String.class).orElseGet(compute);
     }
 
-    private String key(String part) {
+    String key(String part) {
         return new Sha256().text(part).text(key).hex();
     }
 }

@@ -6,7 +6,6 @@ import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.survey.Bars;
 import io.flowcut.activities.video.survey.Grey;
-import io.flowcut.activities.video.survey.Overlays;
 import io.flowcut.activities.video.survey.Pace;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.Box;
@@ -17,25 +16,26 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ForkJoinTask;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_core;
 import org.jspecify.annotations.Nullable;
 
-/** One look at the chosen frames of a video, in order: it finds repeats, idle frames, bars, overlays and slow motion. */
+/**
+ * One pass over the chosen frames of a video, in order: it finds repeats, idle frames, bars, overlays and slow motion. A long video is surveyed in
+ * sections, each of which begins anew, so that a survey which is resumed finds the same.
+ */
 final class Survey {
-    private final RepeatFinder repeats = new RepeatFinder();
-    private final IdleFinder pauses = new IdleFinder();
-    private final Pace pace = new Pace();
-    private final Overlays overlays = new Overlays();
+    /** The frames of a section: seven minutes of video, which take a minute or two. */
+    static final int SECTION = 10_000;
+
+    private final List<SurveySection.Found> finished = new ArrayList<>();
+    private SurveySection section = new SurveySection();
     private @Nullable Bars bars;
     private int frames;
 
-    /** The last frames, whose motion is not measured yet. */
-    private final List<Grey> waiting = new ArrayList<>();
-
-    /** Gives a batch to {@link #pace} and {@link #overlays}. That is half of the work, so it runs on another core where one is free. */
-    private @Nullable ForkJoinTask<?> motion;
+    /** @param bars of all frames so far, since a bar has to last through the whole video */
+    record Checkpoint(SurveySection.Found section, Bars.Counts bars) {}
 
     Survey() {
         NativeLibraries.load();
@@ -43,38 +43,47 @@ final class Survey {
         opencv_core.setNumThreads(1);
     }
 
-    /** Takes the next frame, which is stored in this orientation. */
-    void add(SmallImage image, Orientation orientation) {
-        repeats.add(image);
-        pauses.add(image);
+    /** Takes the next frame, which is stored in this orientation. Returns a checkpoint if it is the last of a section. */
+    Optional<Checkpoint> add(SmallImage image, Orientation orientation) {
         Grey grey = image.grey(orientation);
+        section.add(image, grey);
         if (bars == null) {
             bars = new Bars(grey.width(), grey.height());
         }
         bars.add(grey);
         frames++;
-        waiting.add(grey);
-        if (waiting.size() == Grey.BATCH) {
-            beginMotion();
+        return section.frames() == SECTION
+                ? Optional.of(new Checkpoint(endSection(), bars.counts()))
+                : Optional.empty();
+    }
+
+    private SurveySection.Found endSection() {
+        SurveySection.Found found = section.finish();
+        finished.add(found);
+        section = new SurveySection();
+        return found;
+    }
+
+    /** Takes the next section, as an earlier survey of the same frames has found it. */
+    void restore(Checkpoint checkpoint) {
+        finished.add(checkpoint.section);
+        bars = new Bars(checkpoint.bars);
+        frames += checkpoint.section.frames();
+    }
+
+    /** How many it has taken. */
+    int frames() {
+        return frames;
+    }
+
+    /** A set of frames of each section, as one of the whole video. */
+    private BitSet joined(Function<SurveySection.Found, long[]> set) {
+        BitSet all = new BitSet();
+        for (int i = 0; i < finished.size(); i++) {
+            int first = i * SECTION;
+            BitSet.valueOf(set.apply(finished.get(i))).stream().forEach(frame -> all.set(first + frame));
         }
-    }
-
-    private void beginMotion() {
-        List<Grey> batch = List.copyOf(waiting);
-        int first = frames - batch.size();
-        waiting.clear();
-        awaitMotion();
-        motion = ForkJoinTask.adapt(() -> addMotion(first, batch)).fork();
-    }
-
-    private void addMotion(int first, List<Grey> batch) {
-        pace.add(batch).stream().forEach(i -> overlays.add(first + i, batch.get(i)));
-    }
-
-    private void awaitMotion() {
-        if (motion != null) {
-            motion.join();
-        }
+        return all;
     }
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */
@@ -99,14 +108,15 @@ final class Survey {
      * @param rate of these, a second
      */
     Found finish(View.Layout seen, double rate, FootageConfig settings) {
-        beginMotion();
-        awaitMotion();
+        if (section.frames() > 0) {
+            endSection();
+        }
         LabelledFrames labelled = seen.labelled();
-        int[] distinct = repeats.finish();
+        int[] distinct = joined(SurveySection.Found::distinct).stream().toArray();
         int[] spans = settings.autoStride()
-                ? pace.spans(distinct, rate)
+                ? Pace.spans(joined(SurveySection.Found::steps), distinct, rate)
                 : IntStream.rangeClosed(0, distinct.length).toArray();
-        BitSet idle = settings.skipIdle() ? pauses.finish() : new BitSet();
+        BitSet idle = settings.skipIdle() ? joined(SurveySection.Found::idle) : new BitSet();
         IntStream.Builder starts = IntStream.builder();
         IntStream.Builder places = IntStream.builder();
         int skipped = 0;
@@ -123,10 +133,11 @@ final class Survey {
             }
         }
         List<Overlay> fixed = new ArrayList<>();
-        if (settings.ignoreOverlays()) {
-            for (Overlay one : overlays.finish(frames, seen.region())) {
-                int end = Math.min(labelled.end(), labelled.frame(one.end()));
-                fixed.add(new Overlay(one.area(), labelled.frame(one.first()), end));
+        for (int i = 0; settings.ignoreOverlays() && i < finished.size(); i++) {
+            int first = i * SECTION;
+            for (Overlay one : finished.get(i).overlays().in(seen.region())) {
+                int end = Math.min(labelled.end(), labelled.frame(first + one.end()));
+                fixed.add(new Overlay(one.area(), labelled.frame(first + one.first()), end));
             }
         }
         View.Layout layout = seen.with(starts.build().toArray(), fixed);

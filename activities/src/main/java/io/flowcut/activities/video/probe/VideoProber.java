@@ -125,7 +125,7 @@ public record VideoProber(Storage storage, Clock clock) {
         }
         Function<FileProbe.Effort, Result> read = effort -> entry.folder()
                 ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, progress)
-                : new FileProbe(storage, entry, selection, progress).probe(effort);
+                : new FileProbe(storage, entry, selection, cache, progress).probe(effort);
         if (!whole) {
             Result listed = read.apply(FileProbe.Effort.LIST);
             // A wrong choice is refused here, and not taken for damage below.
@@ -151,7 +151,12 @@ public record VideoProber(Storage storage, Clock clock) {
         } else if (stack.applies()) {
             index = stack.probe(source, /* decodes= */ false).index();
         } else {
-            index = new FileProbe(storage, entry, selection, frames -> SignOfLife.give())
+            index = new FileProbe(
+                            storage,
+                            entry,
+                            selection,
+                            ProbeCache.unused(storage.artifacts()),
+                            frames -> SignOfLife.give())
                     .probe(FileProbe.Effort.COUNT)
                     .index();
         }

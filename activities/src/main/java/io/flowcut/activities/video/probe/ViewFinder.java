@@ -55,10 +55,19 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         Survey survey = new Survey();
         View view = new View(layout.starts(), layout);
         StepProgress surveyed = progress.counting("frames surveyed", view.frames());
+        var checkpoints = new Checkpoints<>(
+                cache, "surveyed " + video.frames() + " " + layout.region(), Survey.Checkpoint.class, progress);
+        if (view.frames() > Survey.SECTION) {
+            checkpoints.restore(checkpoint -> {
+                survey.restore(checkpoint);
+                surveyed.finished(survey.frames());
+            });
+        }
         try (FrameSource frames =
                 new ViewFrames(side -> VideoIndex.open(video, storage, side), view, WorkingFrames.REDUCED)) {
-            for (int frame = 0; frame < view.frames(); frame++) {
-                survey.add(SmallImage.of(frames.read(frame)), Orientation.AS_STORED);
+            for (int frame = survey.frames(); frame < view.frames(); frame++) {
+                survey.add(SmallImage.of(frames.read(frame)), Orientation.AS_STORED)
+                        .ifPresent(checkpoints::keep);
                 surveyed.finished(frame + 1);
             }
         }

@@ -4,7 +4,9 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
@@ -37,10 +39,17 @@ public final class Bars {
     /** How much more detail an image has than the blurred copy beside it. */
     private static final double SHARPER = 4;
 
+    /** Detail is measured in one of so many frames: at first, and from {@link #SETTLED} on, when a single frame changes little. */
     private static final int DETAIL_EVERY = 8;
+
+    private static final int LATER_DETAIL_EVERY = 64;
+    private static final int SETTLED = 256;
 
     /** Frames that a byte can count. */
     private static final int MOST_RECENT = 255;
+
+    /** The frame at which the counts are first looked at. Most videos have shown by then that they have no bars. */
+    private static final int FIRST_LOOK = 8;
 
     private final int width;
     private final int height;
@@ -58,6 +67,9 @@ public final class Bars {
     private int frames;
     private boolean black = true;
 
+    /** Whether any line is still blank enough for a bar. None becomes so again, so the counting ends when none is. */
+    private boolean possible = true;
+
     public Bars(int width, int height) {
         this.width = width;
         this.height = height;
@@ -67,7 +79,48 @@ public final class Bars {
         columnDetail = new double[width];
     }
 
+    /**
+     * All that is known of the frames so far.
+     *
+     * @param differs empty where no line is blank
+     */
+    public record Counts(int frames, boolean black, int[] differs, double[] rowDetail, double[] columnDetail) {}
+
+    /** Goes on after these. */
+    public Bars(Counts counts) {
+        this(counts.columnDetail.length, counts.rowDetail.length);
+        frames = counts.frames;
+        black = counts.black;
+        possible = counts.differs.length > 0;
+        System.arraycopy(counts.differs, 0, differs, 0, counts.differs.length);
+        System.arraycopy(counts.rowDetail, 0, rowDetail, 0, height);
+        System.arraycopy(counts.columnDetail, 0, columnDetail, 0, width);
+    }
+
+    public Counts counts() {
+        countRecent();
+        int[] counted = possible ? differs.clone() : new int[0];
+        return new Counts(frames, black, counted, rowDetail.clone(), columnDetail.clone());
+    }
+
     public void add(Grey frame) {
+        if (possible) {
+            count(frame);
+            if (frames % MOST_RECENT == FIRST_LOOK) {
+                countRecent();
+                possible = hasBlankLine();
+            }
+        }
+        int every = frames < SETTLED ? DETAIL_EVERY : LATER_DETAIL_EVERY;
+        if (frames++ % every == 0) {
+            try (Mat levels = frame.mat()) {
+                addDetail(levels, /* rows= */ true, every / DETAIL_EVERY, rowDetail);
+                addDetail(levels, /* rows= */ false, every / DETAIL_EVERY, columnDetail);
+            }
+        }
+    }
+
+    private void count(Grey frame) {
         int bar = Math.min(
                 Math.min(frame.at(0, 0), frame.at(width, 0)), Math.min(frame.at(0, height), frame.at(width, height)));
         black &= bar <= BLACK;
@@ -79,17 +132,18 @@ public final class Bars {
             opencv_imgproc.threshold(levels, beyond, bar - NOISE - 1, 1, opencv_imgproc.THRESH_BINARY_INV);
             opencv_core.add(counts, beyond, counts);
             counts.data().get(recent);
-            if (frames++ % DETAIL_EVERY == 0) {
-                addDetail(levels, /* rows= */ true, rowDetail);
-                addDetail(levels, /* rows= */ false, columnDetail);
-            }
-        }
-        if (frames % MOST_RECENT == 0) {
-            countRecent();
         }
     }
 
-    private static void addDetail(Mat levels, boolean rows, double[] detail) {
+    private boolean hasBlankLine() {
+        Box all = new Box(0, 0, width, height);
+        IntPredicate blank = count -> count == 0;
+        return Stream.of(shares(all, /* rows= */ true, blank), shares(all, /* rows= */ false, blank))
+                .flatMapToDouble(Arrays::stream)
+                .anyMatch(share -> share >= PLAIN);
+    }
+
+    private static void addDetail(Mat levels, boolean rows, int weight, double[] detail) {
         try (Mat derivative = new Mat();
                 Mat zero = new Mat(new double[] {0});
                 Mat sums = new Mat()) {
@@ -110,7 +164,7 @@ public final class Bars {
             opencv_core.reduce(derivative, sums, rows ? 1 : 0, opencv_core.REDUCE_SUM, opencv_core.CV_32F);
             float[] lines = PlaneFilter.floats(sums);
             for (int line = 0; line < lines.length; line++) {
-                detail[line] += lines[line];
+                detail[line] += (double) weight * lines[line];
             }
         }
     }
@@ -127,7 +181,7 @@ public final class Bars {
         countRecent();
         Box all = new Box(0, 0, width, height);
         // With bars on all sides, the edge of one pair may be long enough only when the other pair is gone.
-        Box image = crop(crop(crop(all, /* rows= */ true), /* rows= */ false), /* rows= */ true);
+        Box image = possible ? crop(crop(crop(all, /* rows= */ true), /* rows= */ false), /* rows= */ true) : all;
         if (image.equals(all)) {
             int top = blurred(rowDetail);
             int left = top > 0 ? 0 : blurred(columnDetail);
@@ -141,15 +195,8 @@ public final class Bars {
     private Box crop(Box area, boolean rows) {
         int lines = rows ? area.height() : area.width();
         int length = rows ? area.width() : area.height();
-        double[] blank = new double[lines];
-        double[] lit = new double[lines];
-        for (int y = 0; y < area.height(); y++) {
-            for (int x = 0; x < area.width(); x++) {
-                int count = differs[(area.top() + y) * width + area.left() + x];
-                blank[rows ? y : x] += count == 0 ? 1.0 / length : 0;
-                lit[rows ? y : x] += 4L * count >= frames ? 1.0 / length : 0;
-            }
-        }
+        double[] blank = shares(area, rows, count -> count == 0);
+        double[] lit = shares(area, rows, count -> 4L * count >= frames);
         double[] blankBack = reversed(blank);
         int first = edge(blank, lit);
         int last = edge(blankBack, reversed(lit));
@@ -166,6 +213,18 @@ public final class Bars {
         return rows
                 ? new Box(area.left(), area.top() + first, length, lines - first - last)
                 : new Box(area.left() + first, area.top(), lines - first - last, length);
+    }
+
+    /** Of each row or column of an area, the share of the pixels whose count passes a test. */
+    private double[] shares(Box area, boolean rows, IntPredicate counted) {
+        double[] shares = new double[rows ? area.height() : area.width()];
+        double pixel = 1.0 / (rows ? area.width() : area.height());
+        for (int y = 0; y < area.height(); y++) {
+            for (int x = 0; x < area.width(); x++) {
+                shares[rows ? y : x] += counted.test(differs[(area.top() + y) * width + area.left() + x]) ? pixel : 0;
+            }
+        }
+        return shares;
     }
 
     /** The lines of the bar that these lines begin with. The innermost edge counts: those before it belong to a caption. */

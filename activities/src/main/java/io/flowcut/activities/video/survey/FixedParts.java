@@ -63,8 +63,6 @@ final class FixedParts {
     private final List<Grey> frames;
     private final int width;
     private final int height;
-    private final boolean[] across;
-    private final boolean[] down;
 
     /** 1 for the pixels that stay within the noise of the first frame, else 0. */
     private final byte[] constant;
@@ -76,8 +74,6 @@ final class FixedParts {
         this.frames = frames;
         width = frames.get(0).width();
         height = frames.get(0).height();
-        across = fixedEdges(1);
-        down = fixedEdges(width);
         constant = constant(frames);
     }
 
@@ -160,6 +156,8 @@ final class FixedParts {
     }
 
     private List<Part> lettering() {
+        boolean[] across = fixedEdges(1);
+        boolean[] down = fixedEdges(width);
         BinaryMask joined = BinaryMask.empty(width, height);
         for (int i = 0; i < across.length; i++) {
             if (across[i] || down[i]) {
@@ -276,7 +274,7 @@ final class FixedParts {
     }
 
     /** Whether two thirds of the blocks have hardly changed. No optical flow is needed then to see that the scene stays in its place. */
-    private boolean sceneRests() {
+    boolean sceneRests() {
         int resting = 0;
         try (Mat unchanged = PlaneFilter.mat(constant, width, height, 1)) {
             for (int row = 0; row < BLOCKS; row++) {

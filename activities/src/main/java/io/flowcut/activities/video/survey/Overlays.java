@@ -24,6 +24,9 @@ public final class Overlays {
     /** Windows with a moving scene in which a part that is not sure has to be seen. */
     private static final int ENOUGH = 2;
 
+    /** A resting scene is no evidence. While there is none, only one in so many of its windows is searched, and stands for the next ones. */
+    private static final int AT_REST = 8;
+
     private static final double SAME_IOU = 0.6;
 
     private final List<Grey> window = new ArrayList<>();
@@ -33,6 +36,11 @@ public final class Overlays {
 
     private final List<Candidate> open = new ArrayList<>();
     private final List<Candidate> found = new ArrayList<>();
+
+    /** The last window that was searched, and what it had. */
+    private int searched = -1;
+
+    private List<Part> parts = List.of();
     private int width;
     private int height;
 
@@ -45,6 +53,21 @@ public final class Overlays {
         Candidate(Box area, int window) {
             this.area = area;
             firstWindow = window;
+        }
+    }
+
+    /** Overlays in frames of a size, which may be a reduced one. */
+    public record Found(int width, int height, List<Overlay> overlays) {
+        /** @param area where the frames lie in the video */
+        public List<Overlay> in(Box area) {
+            return overlays.stream()
+                    .map(one -> new Overlay(
+                            one.area()
+                                    .scaled((double) area.width() / width, (double) area.height() / height)
+                                    .moved(area.left(), area.top()),
+                            one.first(),
+                            one.end()))
+                    .toList();
         }
     }
 
@@ -65,7 +88,12 @@ public final class Overlays {
     private void endWindow() {
         int now = starts.size() - 1;
         FixedParts fixed = new FixedParts(window);
-        List<Part> parts = fixed.parts();
+        // A new part may have come in any window since the last search.
+        int earliest = searched + 1;
+        if (now % AT_REST == 0 || open.stream().anyMatch(one -> one.evidence > 0) || !fixed.sceneRests()) {
+            parts = fixed.parts();
+            searched = now;
+        }
         boolean moves = !parts.isEmpty() && fixed.sceneMoves(parts);
         for (Part part : parts) {
             Candidate same = open.stream()
@@ -74,7 +102,7 @@ public final class Overlays {
                     .findFirst()
                     .orElse(null);
             if (same == null) {
-                same = new Candidate(part.area(), now);
+                same = new Candidate(part.area(), earliest);
                 open.add(same);
             }
             boolean known = same.evidence >= ENOUGH;
@@ -95,21 +123,19 @@ public final class Overlays {
      * The overlays of a video. Each lasts a window longer at both ends, since it came and went within these.
      *
      * @param frames the number after that of the last frame
-     * @param area where the frames lie, whose size may be a reduced one
      */
-    public List<Overlay> finish(int frames, Box area) {
+    public Found finish(int frames) {
         if (window.size() >= SHORTEST) {
             endWindow();
         } else if (!window.isEmpty() && starts.size() > 1) {
             starts.remove(starts.size() - 1);
         }
-        return found.stream()
+        List<Overlay> overlays = found.stream()
                 .map(one -> new Overlay(
-                        one.area
-                                .scaled((double) area.width() / width, (double) area.height() / height)
-                                .moved(area.left(), area.top()),
+                        one.area,
                         starts.get(Math.max(0, one.firstWindow - 1)),
                         one.lastWindow + 2 < starts.size() ? starts.get(one.lastWindow + 2) : frames))
                 .toList();
+        return new Found(width, height, overlays);
     }
 }

@@ -41,18 +41,19 @@ public final class Pace {
     /** Spans that are left of a short clip, for tracks need some frames. */
     private static final int FEWEST_SPANS = 6;
 
-    private final BitSet steps = new BitSet();
     private @Nullable Grey last;
-    private int frames;
 
     /** Takes the next frames, and says with which of them a step begins. */
     public BitSet add(List<Grey> batch) {
-        for (Grey small : Grey.within(batch, SIDE)) {
-            boolean moved = last == null || hasStepped(last, small);
-            steps.set(frames++, moved);
-            last = moved ? small : last;
+        BitSet steps = new BitSet();
+        List<Grey> reduced = Grey.within(batch, SIDE);
+        for (int i = 0; i < reduced.size(); i++) {
+            if (last == null || hasStepped(last, reduced.get(i))) {
+                steps.set(i);
+                last = reduced.get(i);
+            }
         }
-        return steps.get(frames - batch.size(), frames);
+        return steps;
     }
 
     private static boolean hasStepped(Grey before, Grey after) {
@@ -76,8 +77,10 @@ public final class Pace {
     private static int change(Grey before, Grey after, int left, int top) {
         int change = 0;
         for (int y = top; y < top + CELL; y++) {
+            int row = Math.min(y, before.height() - 1) * before.width();
             for (int x = left; x < left + CELL; x++) {
-                int difference = after.at(x, y) - before.at(x, y);
+                int pixel = row + (x < before.width() ? x : before.width() - 1);
+                int difference = (after.levels()[pixel] & 0xff) - (before.levels()[pixel] & 0xff);
                 change += difference * difference;
             }
         }
@@ -100,11 +103,12 @@ public final class Pace {
     /**
      * Groups frames into spans; outside slow motion each frame is one.
      *
+     * @param steps the frames with which a step begins
      * @param distinct the frames that do not repeat the one before, ascending from 0
      * @param rate frames a second
      * @return where the spans begin, as indices into {@code distinct}, and last its length
      */
-    public int[] spans(int[] distinct, double rate) {
+    public static int[] spans(BitSet steps, int[] distinct, double rate) {
         int[] starts = IntStream.rangeClosed(0, distinct.length)
                 .filter(i -> i == 0
                         || i == distinct.length

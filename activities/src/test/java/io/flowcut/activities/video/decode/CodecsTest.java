@@ -84,8 +84,9 @@ class CodecsTest {
     void theSearchForStreamsOpensNoOtherDecoder() throws Exception {
         Path file = TestVideo.rare(64, 48).write(folder.resolve("capture.avi"), 3);
         // An AVI file does not say its pixel format: only the decoder knows it.
-        try (VideoContainer closed = new VideoContainer(file, "", new Codecs(Set.of()));
-                VideoContainer opened = new VideoContainer(file, "", new Codecs(Set.of("asv1")))) {
+        try (VideoContainer closed = new VideoContainer(new VideoBytes.OnDisk(file), "", new Codecs(Set.of()));
+                VideoContainer opened =
+                        new VideoContainer(new VideoBytes.OnDisk(file), "", new Codecs(Set.of("asv1")))) {
             assertThat(closed.parameters().format()).isEqualTo(avutil.AV_PIX_FMT_NONE);
             assertThat(opened.parameters().format()).isEqualTo(avutil.AV_PIX_FMT_YUV420P);
         }

@@ -192,6 +192,23 @@ class FootageTest {
     }
 
     @Test
+    void aSubtitleThatComesWhileTheCameraRestsIsHiddenFromThenOnOnceItPans() throws Exception {
+        RgbImage street = scene(WIDTH, HEIGHT, 0);
+        Path video = video(96, frame -> {
+            RgbImage image = frame < 60
+                    ? painted(street, new Box(8 * (frame % 8), 40, 30, 30), (x, y) -> 8 * x)
+                    : scene(WIDTH, HEIGHT, 4 * (frame - 60));
+            return frame < 30 ? image : captioned(image, CAPTION);
+        });
+
+        assertThat(probe(video, "").footage().overlays()).singleElement().satisfies(overlay -> {
+            assertThat(overlay.area().within(CAPTION)).isEqualTo(CAPTION);
+            assertThat(overlay.first()).isLessThanOrEqualTo(30);
+            assertThat(overlay.end()).isEqualTo(96);
+        });
+    }
+
+    @Test
     void aSignBeforeAFixedCameraIsNoOverlay() throws Exception {
         RgbImage street = captioned(scene(WIDTH, HEIGHT, 0), CAPTION);
         Path video = video(24, frame -> painted(street, new Box(8 * frame, 40, 60, 60), (x, y) -> 3 * x));
