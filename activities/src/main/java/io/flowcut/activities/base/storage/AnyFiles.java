@@ -68,6 +68,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
+    public Optional<byte[]> read(Entry file, long offset, int length) {
+        return of(file.location()).read(file, offset, length);
+    }
+
+    @Override
     public Draft create(Location file) {
         return of(file).create(file);
     }

@@ -56,6 +56,17 @@ public interface FileSystem {
         return open(file).map(in -> DiskFiles.consume(file, in, InputStream::readAllBytes));
     }
 
+    /** A range within a file; empty when that is gone, or is no longer the file of this entry. */
+    default Optional<byte[]> read(Entry file, long offset, int length) {
+        Location place = file.location();
+        return open(place)
+                .map(opened -> DiskFiles.consume(place, opened, in -> {
+                    in.skipNBytes(offset);
+                    return in.readNBytes(length);
+                }))
+                .filter(bytes -> stat(place).equals(Optional.of(file)));
+    }
+
     /** Begins a file, in place of one that may be there. */
     Draft create(Location file);
 

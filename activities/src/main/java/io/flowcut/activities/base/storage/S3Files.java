@@ -135,26 +135,47 @@ final class S3Files implements FileSystem {
         return ifThere(file, () -> new Download(file));
     }
 
-    /** Reads an object, on from where it was when the connection breaks. */
+    @Override
+    public Optional<byte[]> read(Entry file, long offset, int length) {
+        Location place = file.location();
+        return ifThere(place, () -> new Download(place, offset, offset + length))
+                .flatMap(opened -> DiskFiles.consume(
+                        place, opened, in -> opened.isOf(file) ? Optional.of(in.readAllBytes()) : Optional.empty()));
+    }
+
+    /** Reads an object or a range of it, on from where it was when the connection breaks. */
     private final class Download extends InputStream {
         private static final int LONG_SKIP = 1 << 19;
 
         private final Location file;
         private ResponseInputStream<GetObjectResponse> body;
         private final String etag;
-        private final long size;
+        /** Where it ends; negative until that is known of a whole object. */
+        private long size;
+
         private long position;
         private int failures;
 
         Download(Location file) {
-            this.file = file;
-            body = fetch(null);
-            etag = body.response().eTag();
+            this(file, 0, -1);
             size = body.response().contentLength();
         }
 
+        Download(Location file, long first, long end) {
+            this.file = file;
+            position = first;
+            size = end;
+            body = fetch(null);
+            etag = body.response().eTag();
+        }
+
+        /** Some services put ETags in quotes in one answer and not in another. */
+        boolean isOf(Entry entry) {
+            return etag.replace("\"", "").equals(entry.stamp().replace("\"", ""));
+        }
+
         private ResponseInputStream<GetObjectResponse> fetch(@Nullable String same) {
-            String range = position == 0 ? null : "bytes=" + position + "-";
+            String range = size < 0 ? null : "bytes=" + position + "-" + (size - 1);
             return client.getObject(request ->
                     request.bucket(file.bucket()).key(file.key()).range(range).ifMatch(same));
         }
