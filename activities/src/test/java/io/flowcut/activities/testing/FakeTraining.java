@@ -45,6 +45,9 @@ public final class FakeTraining implements TrainingBackend {
     /** Milliseconds that a step takes. */
     public volatile long stepMillis;
 
+    /** Takes the place of the generated clips. */
+    public volatile Optional<Supplier<ClipSource>> realClips = Optional.empty();
+
     /** The digest of the weights to start from. */
     public volatile Supplier<Optional<String>> weights = Optional::empty;
 
@@ -58,6 +61,9 @@ public final class FakeTraining implements TrainingBackend {
 
     @Override
     public ClipSource clips(String dataset, TrainingConfig config) {
+        if (realClips.isPresent()) {
+            return realClips.get().get();
+        }
         int height = config.network().height();
         int width = config.network().width();
         return new ClipSource() {

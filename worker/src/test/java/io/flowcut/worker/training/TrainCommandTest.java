@@ -143,7 +143,9 @@ class TrainCommandTest {
             // Step 1 and every fifth.
             assertThat(nested.at("/metrics/train~1loss")).hasSize(STEPS / 5 + 1);
             assertThat(nested.at("/metrics/train~1loss~1mask")).hasSize(STEPS / 5 + 1);
+            assertThat(nested.at("/metrics/wall~1dataWaitShare")).hasSize(STEPS / 5 + 1);
         }
+        assertThat(parent.at("/metrics/wall~1dataWaitShare")).hasSize(2);
         JsonNode champion = read.get("champion");
         assertThat(champion.get("version").asText()).isEqualTo("1");
         assertThat(champion.get("run").asText()).isEqualTo(parent.get("id").asText());

@@ -7,10 +7,18 @@ import java.util.SplittableRandom;
  * {@link SplittableRandom}, whose sequence is specified, and not from its helper methods, which have changed.
  */
 public final class SeededRandom {
+    /** What SplitMix64 adds to its state for each word. */
+    private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
+
     private final SplittableRandom words;
 
     public SeededRandom(long seed) {
         words = new SplittableRandom(seed);
+    }
+
+    /** The numbers of a seed as they go on after so many have been drawn. */
+    public static SeededRandom after(long seed, long drawn) {
+        return new SeededRandom(seed + drawn * GOLDEN_GAMMA);
     }
 
     /** Uniform in [0, 1). */

@@ -171,7 +171,7 @@ final class S3Files implements FileSystem {
 
         /** Some services put ETags in quotes in one answer and not in another. */
         boolean isOf(Entry entry) {
-            return etag.replace("\"", "").equals(entry.stamp().replace("\"", ""));
+            return etag == null || etag.replace("\"", "").equals(entry.stamp().replace("\"", ""));
         }
 
         private ResponseInputStream<GetObjectResponse> fetch(@Nullable String same) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.layers;
 
+import ai.djl.Device;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.index.NDIndex;
@@ -75,6 +76,18 @@ public final class EngineArrays {
 
     /** A copy of an array of FLOAT32. */
     public static Tensor tensor(NDArray array) {
-        return new Tensor(array.getShape().getShape(), array.toFloatArray());
+        // DJL reads an array of a GPU through a copy on the host, which lives as long as the array's manager.
+        try (NDManager scope = array.getManager().newSubManager()) {
+            NDArray view = array.stopGradient();
+            view.attach(scope);
+            return new Tensor(array.getShape().getShape(), view.toFloatArray());
+        }
+    }
+
+    /** The sum of some numbers as the engine rounds it on the CPU, which need not wait for the manager's device. */
+    public static float sum(NDManager manager, float[] values) {
+        try (NDManager host = manager.newSubManager(Device.cpu())) {
+            return create(host, values, new Shape(values.length)).sum().getFloat();
+        }
     }
 }

@@ -147,7 +147,8 @@ final class SceneLoss {
     private MaskLoss.Terms compare(Pass pass, NDList output) {
         int cells = foreground.length;
         NDArray covered = pass.constant(foreground, cells, 1);
-        double area = covered.sum().getFloat();
+        double area = EngineArrays.sum(pass.manager(), foreground);
+        float votes = EngineArrays.sum(pass.manager(), offsetWeights);
         NDArray entropy = MaskLoss.crossEntropy(EngineArrays.atLeast(output.get(0), LOWEST_LOGIT), covered)
                 .mul(pass.constant(weights, cells));
         NDArray errors = output.get(1).sub(pass.constant(offsets, cells, 2));
@@ -159,7 +160,7 @@ final class SceneLoss {
                         EngineArrays.scale(named.sum(), -CLASS_WEIGHT / (area + LEAST_CELLS)),
                         EngineArrays.scale(entropy.sum(), 1 / (area + LEAST_SHARE * cells)),
                         EngineArrays.scale(
-                                distances.sum(), OFFSET_WEIGHT / (voters.sum().getFloat() + LEAST_CELLS))))
+                                distances.sum(), OFFSET_WEIGHT / (votes + LEAST_CELLS))))
                 .reshape(3, 1);
         return new MaskLoss.Terms(terms.sum(), terms.stopGradient());
     }

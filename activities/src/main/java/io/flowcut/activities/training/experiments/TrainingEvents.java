@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
@@ -186,6 +187,10 @@ record TrainingEvents(
                     : curve.get(curve.size() - 1).timeMillis();
             points.add(new MetricPoint("round/steps", round.steps(), time, round.round()));
             points.add(new MetricPoint("round/setbacks", round.setbacks(), time, round.round()));
+            curve.stream()
+                    .flatMap(point -> Stream.ofNullable(point.values().get(Curve.DATA_WAIT)))
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(share -> points.add(new MetricPoint(Curve.DATA_WAIT, share, time, round.round())));
             round.model().validation().ifPresent(metrics -> {
                 points.add(new MetricPoint(Curve.AP50, metrics.ap50(), time, round.round()));
                 points.add(new MetricPoint(Curve.AP, metrics.ap(), time, round.round()));

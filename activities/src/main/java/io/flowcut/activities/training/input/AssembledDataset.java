@@ -8,23 +8,23 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.flowcut.activities.assembly.VideoEvidence;
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.activities.base.storage.Parallel;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,25 +34,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code flowcut dataset assemble} wrote, in a local folder or in S3, from where its lists are copied for as long
- * as this is open. Of every segment and object some 100 bytes are held.
+ * What {@code flowcut dataset assemble} wrote, in a local folder or in S3. Its labels are read where they lie, and only the list of its videos is
+ * in memory. Thread-safe.
  */
 public final class AssembledDataset implements AutoCloseable {
     private final String uri;
-    private final FileSystem files;
+    private final Storage storage;
     private final Location folder;
-    private final List<Path> copies = new ArrayList<>();
+    private final DatasetFile videoList;
     private final Map<String, DatasetVideo> videos;
     private final JsonNode description;
-    private final Supplier<EvidenceFile> evidence =
-            Suppliers.memoize(() -> new EvidenceFile(file(VideoEvidence.FILE)))::get;
+    private final Supplier<EvidenceFile> evidence;
 
     private AssembledDataset(String uri, Storage storage) {
         this.uri = uri;
-        files = storage.files();
+        this.storage = storage;
         folder = Location.of(uri);
         description = readDescription(file("dataset.json"));
-        videos = readVideos(file("videos.jsonl"));
+        videoList = file("videos.jsonl");
+        videos = readVideos(videoList);
+        evidence = Suppliers.memoize(() -> new EvidenceFile(file(VideoEvidence.FILE), storage.artifacts()))::get;
     }
 
     /**
@@ -63,30 +64,29 @@ public final class AssembledDataset implements AutoCloseable {
         return new AssembledDataset(uri, storage);
     }
 
-    /**
-     * A file of the dataset, on a local disk for as long as this is open.
-     *
-     * @throws FlowCutException of type BadInput when it is not there
-     */
-    public Path file(String name) {
-        Location file = folder.resolve(name);
+    private DatasetFile file(String name) {
         String absent = "no " + name + " there; expected the output folder of flowcut dataset assemble";
-        try (InputStream in = files.open(file).orElseThrow(() -> badInput(uri, absent))) {
-            if (file.path().isPresent()) {
-                return file.path().get();
-            }
-            Path copy = Files.createTempFile("flowcut-", "-" + name);
-            copies.add(copy);
-            Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
-            return copy;
-        } catch (IOException e) {
-            throw FlowCutException.storage(file, "cannot be copied: " + e.getMessage(), e);
+        return storage.files()
+                .stat(folder.resolve(name))
+                .filter(entry -> !entry.folder())
+                .map(entry -> new DatasetFile(storage.files(), entry))
+                .orElseThrow(() -> badInput(uri, absent));
+    }
+
+    /**
+     * Writes one of its files to a stream, which stays open.
+     *
+     * @throws FlowCutException of type BadInput when the file is not there
+     */
+    public void copy(String name, OutputStream out) throws IOException {
+        try (InputStream in = file(name).open()) {
+            in.transferTo(out);
         }
     }
 
-    private static JsonNode readDescription(Path file) {
-        try {
-            JsonNode description = Json.COMPACT.readTree(file.toFile());
+    private static JsonNode readDescription(DatasetFile file) {
+        try (InputStream in = file.open()) {
+            JsonNode description = Json.COMPACT.readTree(in);
             if (!description.path("digest").isTextual()) {
                 throw badInput(file, "it lacks digest");
             }
@@ -96,11 +96,11 @@ public final class AssembledDataset implements AutoCloseable {
         }
     }
 
-    private Map<String, DatasetVideo> readVideos(Path file) {
+    private Map<String, DatasetVideo> readVideos(DatasetFile file) {
         MovedVideos places = new MovedVideos(folder, Optional.empty());
         Map<String, DatasetVideo> videos = new LinkedHashMap<>();
         int number = 0;
-        try (var lines = Files.newBufferedReader(file)) {
+        try (var lines = new BufferedReader(new InputStreamReader(file.open(), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 number++;
                 DatasetVideo video = Json.COMPACT.readValue(line, DatasetVideo.class);
@@ -158,7 +158,7 @@ public final class AssembledDataset implements AutoCloseable {
 
     /** @throws FlowCutException of type BadInput when there are no segments to train on */
     public DatasetSide train() {
-        DatasetSide train = new DatasetSide(VisFile.open(file("train.json")), videos);
+        DatasetSide train = side("train.json");
         if (train.isEmpty()) {
             throw badInput(uri, "train.json has no segments with objects: nothing to train on");
         }
@@ -170,7 +170,23 @@ public final class AssembledDataset implements AutoCloseable {
         if (!hasValidationVideos()) {
             throw badInput(uri, "no video is kept for validation; assemble it with assembly.valShare above 0");
         }
-        return new DatasetSide(VisFile.open(file("val.json")), videos);
+        return side("val.json");
+    }
+
+    private DatasetSide side(String name) {
+        return DatasetSide.open(file(name), videoList, videos, storage.artifacts());
+    }
+
+    /** Reads all of some examples, many at a time where the dataset lies in S3. */
+    List<Example> load(List<Example> examples) {
+        Example[] loaded = new Example[examples.size()];
+        Parallel.forEach(folder, IntStream.range(0, loaded.length).boxed().toList(), i -> loaded[i] = examples.get(i));
+        return List.of(loaded);
+    }
+
+    /** Whether its labels or some of its videos lie in S3. */
+    boolean isDistant() {
+        return folder.path().isEmpty() || videos.values().stream().anyMatch(video -> Location.of(video.uri()).path().isEmpty());
     }
 
     @Override
@@ -178,16 +194,9 @@ public final class AssembledDataset implements AutoCloseable {
         return uri;
     }
 
+    /** No file stays open between two reads. */
     @Override
-    public void close() {
-        for (Path copy : copies) {
-            try {
-                Files.deleteIfExists(copy);
-            } catch (IOException e) {
-                throw FlowCutException.storage(copy, "cannot be removed: " + e.getMessage(), e);
-            }
-        }
-    }
+    public void close() {}
 
     /**
      * A video of an assembled dataset: a line of its {@code videos.jsonl}.

@@ -23,13 +23,24 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.base.Suppliers;
+import io.flowcut.activities.base.step.DataWait;
+import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Clips of an assembled dataset's segments or single frames, augmented: mirrored, resized and cropped, with objects of another segment
  * pasted in (G. Ghiasi et al., "Simple Copy-Paste is a Strong Data Augmentation Method for Instance Segmentation", CVPR
- * 2021) and colours changed, everything alike in all frames of a clip. Not thread-safe.
+ * 2021) and colours changed, everything alike in all frames of a clip. Several threads make the next clips, each of which depends on its position alone.
+ * Not thread-safe.
  */
 public final class DatasetClips implements ClipSource {
     /** To be raised when the same dataset and settings give other clips. */
@@ -50,11 +61,20 @@ public final class DatasetClips implements ClipSource {
     private static final int SIZE_SAMPLES = 256;
     private static final int SMALL_DATASET = 2000;
 
+    /** Threads that make clips of a dataset in S3, and mostly wait. They take half of a process's connections. */
+    private static final int DISTANT_THREADS = 32;
+
+    /** Clips ahead for each thread, so that the others go on while one clip takes long. */
+    private static final int AHEAD = 4;
+
+    /** About the bytes of a clip for each of its pixels: the colours, and the masks of a dozen objects. */
+    private static final int CLIP_BYTES = 16;
+
     private static final long ORDER = 1;
     private static final long AUGMENTATION = 2;
 
     private final AssembledDataset dataset;
-    private final List<Example> examples;
+    private final DatasetSide examples;
     private final List<String> classes;
     private final String digest;
     private final DatasetFrames frames;
@@ -65,28 +85,40 @@ public final class DatasetClips implements ClipSource {
     private final int height;
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
-    private long orderedEpoch = -1;
-    private int[] order = new int[0];
+    private final Runnable decodeOnce;
+    private final Cache<EpochOrder, int[]> orders = Caffeine.newBuilder().maximumSize(4).executor(Runnable::run).build();
+    private final Cache<Integer, Example> donors = Caffeine.newBuilder().initialCapacity(DONOR_POOL).build();
 
-    /** @param cacheBytes limit to the frames that are kept in memory */
+    /** With a thread for each core, or with more where they would wait for S3. */
     DatasetClips(
             AssembledDataset dataset,
             TrainingConfig config,
             Storage storage,
             ObjectnessNetwork objectness,
             long cacheBytes) {
+        this(dataset, config, storage, objectness, cacheBytes, dataset.isDistant() ? DISTANT_THREADS : Runtime.getRuntime().availableProcessors());
+    }
+
+    /** @param cacheBytes limit to the frames that are kept in memory, and to the clips beyond two batches that are made ahead */
+    DatasetClips(
+            AssembledDataset dataset,
+            TrainingConfig config,
+            Storage storage,
+            ObjectnessNetwork objectness,
+            long cacheBytes,
+            int threads) {
         this.dataset = dataset;
         DatasetSide train = dataset.train();
         NetworkConfig network = config.network();
         examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
-        inference = network.predictsBoxes() ? sizedForObjects(network, examples) : network;
+        inference = network.predictsBoxes() ? sizedForObjects(network, dataset.load(Example.spread(examples, SIZE_SAMPLES))) : network;
         augmentation = config.augmentation().zoomed((double) inference.width() / network.width());
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         height = network.height();
         width = network.width();
-        int length = examples.get(0).frames().size();
+        int length = examples.origin(0).frames().size();
         if (clipFrames > length) {
             String range = "1 to " + length + ", the frames of a segment of " + dataset;
             throw Settings.invalid("training.clipFrames", clipFrames, range);
@@ -101,12 +133,14 @@ public final class DatasetClips implements ClipSource {
         int highest = (int) Math.ceil(height * augmentation.scaleMax());
         frames = new DatasetFrames(
                 storage, Optional.of(objectness).filter(any -> network.look()), widest, highest, cacheBytes);
-        int batch = config.loop().batch();
-        ahead = new ReadAhead<>("flowcut-clips", this::make, 1, 2 * batch);
+        long fitting = cacheBytes / ((long) CLIP_BYTES * clipFrames * height * width);
+        int clips = (int) Math.max(2L * config.loop().batch(), Math.min(fitting, (long) AHEAD * threads));
+        ahead = new ReadAhead<>("flowcut-clips", this::make, 1, clips, Math.min(threads, clips));
+        decodeOnce = Suppliers.memoize(() -> decodeAll(threads))::get;
     }
 
     /**
-     * Opens the training side of a dataset; clips are read ahead on another thread.
+     * Opens the training side of a dataset; clips are read ahead on other threads.
      *
      * @param uri what {@code flowcut dataset assemble} wrote: a path, a {@code file:} URI or {@code s3://bucket/prefix}
      * @throws FlowCutException of type BadInput when it is no dataset or has no segments, Config when clips are to be
@@ -124,8 +158,8 @@ public final class DatasetClips implements ClipSource {
     }
 
     /** The network at its own size, or at a larger one if the objects are small. */
-    private static NetworkConfig sizedForObjects(NetworkConfig network, List<Example> examples) {
-        double[] shares = Example.spread(examples, SIZE_SAMPLES).stream()
+    private static NetworkConfig sizedForObjects(NetworkConfig network, List<Example> samples) {
+        double[] shares = samples.stream()
                 .flatMap(example -> example.objects().stream())
                 .map(object -> object.masks().get(0))
                 .mapToDouble(mask -> (double) mask.area() / mask.width() / mask.height())
@@ -170,21 +204,20 @@ public final class DatasetClips implements ClipSource {
 
     @Override
     public List<WholeFrame> labelledFrames(int most) {
-        return new WholeFrameChoice(dataset, examples, frames).labelled(most);
+        return DataWait.during(() -> new WholeFrameChoice(dataset, examples, frames).labelled(most));
     }
 
     @Override
     public List<WholeFrame> unlabelledFrames(int most) {
-        return new WholeFrameChoice(dataset, examples, frames).unlabelled(most);
+        return DataWait.during(() -> new WholeFrameChoice(dataset, examples, frames).unlabelled(most));
     }
 
     private TrainingClip make(long position) {
-        if (orderedEpoch < 0 && inference.predictsBoxes() && size() <= SMALL_DATASET) {
+        if (inference.predictsBoxes() && size() <= SMALL_DATASET) {
             // Before the first clip: most frames will be read, and decoding in order is much faster than seeking.
-            examples.forEach(
-                    example -> frames.read(example.video(), example.frames().get(0)));
+            decodeOnce.run();
         }
-        SeededRandom random = random(AUGMENTATION, position);
+        SeededRandom random = new SeededRandom(seed(AUGMENTATION, position));
         Example host = randomPart(examples.get(index(position)), random);
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
         ClipPlacement placement = ClipPlacement.random(random, augmentation);
@@ -194,9 +227,9 @@ public final class DatasetClips implements ClipSource {
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::refuted), TrainingClip.REFUTED, placement);
         if (random.uniform() < augmentation.copyPaste()) {
             if (inference.predictsBoxes()) {
-                List<CrowdPaste.Donor> donors =
+                List<CrowdPaste.Donor> chosen =
                         Stream.generate(() -> donor(random)).limit(DONORS).toList();
-                new CrowdPaste(donors, random).paste(canvas, width, height);
+                new CrowdPaste(chosen, random).paste(canvas, width, height);
             } else {
                 paste(canvas, random);
             }
@@ -207,18 +240,33 @@ public final class DatasetClips implements ClipSource {
         return canvas.clip(host.complete() || evidence.stream().allMatch(VideoEvidence.Frame::exhaustive));
     }
 
-    private int index(long position) {
-        long epoch = position / size();
-        if (epoch != orderedEpoch) {
-            order = random(ORDER, epoch).permutation(size());
-            orderedEpoch = epoch;
+    /** Reads the frames of each video in their order, several videos at a time. Returns their number. */
+    private int decodeAll(int threads) {
+        List<List<VisFile.Origin>> videos = List.copyOf(IntStream.range(0, size())
+                .mapToObj(examples::origin)
+                .collect(Collectors.groupingBy(VisFile.Origin::videoId))
+                .values());
+        LongFunction<Integer> decode = video -> video < videos.size() ? decode(videos.get((int) video)) : 0;
+        try (ReadAhead<Integer> decoded = new ReadAhead<>("flowcut-frames", decode, 1, AHEAD * threads, threads)) {
+            return IntStream.range(0, videos.size()).map(decoded::get).sum();
         }
-        return order[(int) (position % size())];
     }
 
-    /** Random numbers of an epoch's order or of a clip's augmentation, a function of the seed and its number. */
-    private SeededRandom random(long purpose, long number) {
-        return new SeededRandom(mixed(mixed(mixed(seed) + purpose) + number));
+    private int decode(List<VisFile.Origin> ofVideo) {
+        DatasetVideo video = Objects.requireNonNull(dataset.videos().get(ofVideo.get(0).videoId()));
+        ofVideo.forEach(example -> frames.read(video, example.frames().get(0)));
+        return ofVideo.size();
+    }
+
+    private int index(long position) {
+        int place = (int) (position % size());
+        int within = place % EpochOrder.WINDOW;
+        return orders.get(new EpochOrder(seed(ORDER, position / size()), size(), place - within), EpochOrder::process)[within];
+    }
+
+    /** That of an epoch's order or of a clip's augmentation, a function of the training's seed and its number. */
+    private long seed(long purpose, long number) {
+        return mixed(mixed(mixed(seed) + purpose) + number);
     }
 
     /** Stafford's variant 13 of the finalizer of MurmurHash3. */
@@ -239,7 +287,7 @@ public final class DatasetClips implements ClipSource {
 
     private CrowdPaste.Donor donor(SeededRandom random) {
         List<Example> pool = Example.spread(examples, DONOR_POOL);
-        Example donor = pool.get(random.integer(pool.size()));
+        Example donor = donors.get(random.integer(pool.size()), pool::get);
         RgbImage image = frames.read(donor.video(), donor.frames().get(0));
         return new CrowdPaste.Donor(image, donor.objects(), (double) width / image.width() * image.height() / height);
     }

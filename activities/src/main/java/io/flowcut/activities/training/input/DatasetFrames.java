@@ -15,37 +15,34 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
-import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import com.google.common.util.concurrent.Striped;
+import java.util.concurrent.locks.Lock;
+import io.flowcut.activities.base.step.DataWait;
 import java.util.Optional;
 
 /**
  * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit. They are kept in the scratch folder as well, because
- * seeking in a video takes longer than a step of training, and so are their patch descriptors. Not thread-safe.
+ * seeking in a video takes longer than a step of training, and so are their patch descriptors. Thread-safe.
  */
 public final class DatasetFrames implements AutoCloseable {
     private static final int VERSION = 1;
-    private static final int OPEN_VIDEOS = 8;
     private static final int CORES = Runtime.getRuntime().availableProcessors();
 
     private final Optional<ObjectnessNetwork> objectness;
     private final Scratch scratch;
-    private final PropagatedFeatures propagation = new PropagatedFeatures();
-    private final LabelledVideos videos;
+    private final VideoReaders videos;
     private final int width;
     private final int height;
-    private final Cache<String, FrameSource> open = Caffeine.newBuilder()
-            .maximumSize(OPEN_VIDEOS)
-            .executor(Runnable::run)
-            .<String, FrameSource>evictionListener(
-                    (name, source, cause) -> Objects.requireNonNull(source).close())
-            .build();
+
+    /** By the name of a video: one thread computes its descriptors, with all cores. */
+    private final Striped<Lock> describing = Striped.lock(64);
+
     final Cache<Key, RgbImage> frames;
 
     record Key(String video, int frame) {}
@@ -58,7 +55,7 @@ public final class DatasetFrames implements AutoCloseable {
     public DatasetFrames(Storage storage, Optional<ObjectnessNetwork> objectness, int width, int height, long limit) {
         this.objectness = objectness;
         scratch = storage.scratch();
-        videos = new LabelledVideos(storage);
+        videos = new VideoReaders(storage);
         this.width = width;
         this.height = height;
         frames = Caffeine.newBuilder()
@@ -74,14 +71,19 @@ public final class DatasetFrames implements AutoCloseable {
      * @throws FlowCutException of type BadInput when the video is another than was labelled, or cannot be decoded
      */
     RgbImage read(DatasetVideo video, int frame) {
-        return frames.get(
-                new Key(video.name(), frame),
-                key -> fromScratch(video, frame, Math.min(width, video.width()), Math.min(height, video.height())));
+        Key key = new Key(video.name(), frame);
+        RgbImage image = frames.getIfPresent(key);
+        if (image == null) {
+            // Not within the cache, which would make the threads of other frames wait.
+            image = fromScratch(video, frame, Math.min(width, video.width()), Math.min(height, video.height()));
+            frames.put(key, image);
+        }
+        return image;
     }
 
     /** A frame at its own size, which is not kept in memory. Every leg of a training asks for the same ones. */
     RgbImage whole(DatasetVideo video, int frame) {
-        return fromScratch(video, frame, video.width(), video.height());
+        return DataWait.during(() -> fromScratch(video, frame, video.width(), video.height()));
     }
 
     private RgbImage fromScratch(DatasetVideo video, int frame, int columns, int rows) {
@@ -93,13 +95,32 @@ public final class DatasetFrames implements AutoCloseable {
         if (known.isPresent()) {
             return new RgbImage(columns, rows, known.get());
         }
-        RgbImage image = Resampler.resize(decode(video, frame), columns, rows);
+        RgbImage image = Resampler.resize(videos.read(video, frame), columns, rows);
         scratch.write(key, out -> out.write(image.pixels()));
         return image;
     }
 
-    /** The descriptors of a key frame. When they are not known yet, those that follow are computed with them, one frame a core. */
-    private PatchDescriptors descriptors(DatasetVideo video, int first) {
+    /** The descriptors of any frame, which are those of its key frame, moved along the flow. */
+    private PatchDescriptors descriptors(DatasetVideo video, int frame, RgbImage image) {
+        int first = PropagatedFeatures.frame(frame);
+        PatchDescriptors ofFirst;
+        Lock lock = describing.get(video.name());
+        lock.lock();
+        try {
+            ofFirst = ofKeyFrame(video, first);
+        } finally {
+            lock.unlock();
+        }
+        if (frame == first) {
+            return ofFirst;
+        }
+        try (PropagatedFeatures propagation = new PropagatedFeatures()) {
+            return propagation.moved(ofFirst, read(video, first), image);
+        }
+    }
+
+    /** When they are not known yet, those of the next key frames are computed with them, one frame a core. */
+    private PatchDescriptors ofKeyFrame(DatasetVideo video, int first) {
         StepKey key = StepKey.of("look", VERSION)
                 .input(video.digest())
                 .input(ShippedModel.OBJECTNESS.use().sha256());
@@ -111,7 +132,7 @@ public final class DatasetFrames implements AutoCloseable {
         }
         List<RgbImage> images = new ArrayList<>();
         for (int t = first; t < video.frames() && images.size() < CORES; t += PropagatedFeatures.EVERY) {
-            images.add(decode(video, t));
+            images.add(videos.read(video, t));
         }
         List<PatchDescriptors> all = images.parallelStream()
                 .map(objectness.orElseThrow()::descriptors)
@@ -134,9 +155,7 @@ public final class DatasetFrames implements AutoCloseable {
             RgbImage image = read(video, frame);
             images.add(image);
             if (objectness.isPresent()) {
-                int first = PropagatedFeatures.frame(frame);
-                PatchDescriptors ofFirst = descriptors(video, first);
-                descriptors.add(frame == first ? ofFirst : propagation.moved(ofFirst, read(video, first), image));
+                descriptors.add(descriptors(video, frame, image));
             }
         }
         return new ClipCanvas.Pictures(images, descriptors, video.ignored());
@@ -154,21 +173,9 @@ public final class DatasetFrames implements AutoCloseable {
         return new ClipFrames(rgb.toByteArray(), descriptors.toByteArray());
     }
 
-    private RgbImage decode(DatasetVideo video, int frame) {
-        FrameSource source = Objects.requireNonNullElseGet(open.getIfPresent(video.name()), () -> videos.frames(video));
-        try {
-            return source.read(frame);
-        } finally {
-            // Only after its use: the cache may evict and close a new entry at once.
-            open.put(video.name(), source);
-        }
-    }
-
     @Override
     public void close() {
-        propagation.close();
-        open.asMap().values().forEach(FrameSource::close);
-        open.invalidateAll();
+        videos.close();
         frames.invalidateAll();
     }
 }

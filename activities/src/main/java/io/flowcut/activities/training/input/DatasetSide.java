@@ -2,133 +2,97 @@ package io.flowcut.activities.training.input;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import com.google.common.primitives.Bytes;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.formats.json.JsonFile;
+import io.flowcut.activities.formats.json.JsonPlace;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.objects.Suppression;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
+import io.flowcut.activities.training.input.SideIndex.Entry;
+import io.flowcut.activities.training.input.SideIndex.Run;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * The segments with objects of one side of the split: {@code train.json} or {@code val.json}. Masks are read when asked for. In datasets of
- * earlier releases, a segment lacks the objects that moved too far between its frames.
+ * The segments with objects of one side of the split, {@code train.json} or {@code val.json}, or their single frames. Each is read from the file
+ * when it is asked for, by way of the {@link SideIndex}. Thread-safe.
  */
 public final class DatasetSide extends AbstractList<Example> {
 
     /** Masks of this IoU in two segments show one object. They differ where a video was labelled more than once. */
     public static final double SAME = 0.5;
 
-    private final VisFile file;
-    private final Map<String, DatasetVideo> videos;
-    private final Map<Long, List<VisFile.Entry>> objects;
-    private final List<VisFile.Video> segments;
+    /** To be raised when the same files get another index. */
+    private static final int INDEX_VERSION = 1;
 
-    /** For each complete frame of a video, the most objects that one of its segments has. */
-    private final Map<Place, Integer> fullest = new HashMap<>();
+    private final SideIndexer source;
+    private final SideIndex index;
+    private final boolean single;
+    private final List<Entry> entries;
 
-    private record Place(String video, int frame) {}
-
-    DatasetSide(VisFile file, Map<String, DatasetVideo> videos) {
-        this.file = file;
-        this.videos = videos;
-        objects = file.byVideo();
-        segments = file.videos().values().stream()
-                .filter(entry -> objects.containsKey(entry.id()))
-                .toList();
-        segments.forEach(entry -> file.origin(entry).ifPresent(origin -> count(entry, origin)));
+    private DatasetSide(SideIndexer source, SideIndex index, boolean single) {
+        this.source = source;
+        this.index = index;
+        this.single = single;
+        Runnable restoreOnce = Suppliers.memoize(source::process)::get;
+        entries = new StoredList<>(source.store(), single ? index.frames() : index.segments(), Entry.class, restoreOnce);
     }
 
-    private void count(VisFile.Video entry, VisFile.Origin origin) {
-        DatasetVideo video = videos.get(origin.videoId());
-        if (video != null && video.isComplete(origin.frames())) {
-            int count = objects.getOrDefault(entry.id(), List.of()).size();
-            origin.frames().forEach(frame -> fullest.merge(new Place(video.name(), frame), count, Math::max));
-        }
+    /** @param list the file that the videos were read from */
+    static DatasetSide open(DatasetFile file, DatasetFile list, Map<String, DatasetVideo> videos, ArtifactStore store) {
+        SideIndexer source = new SideIndexer(file, videos, store);
+        StepKey key = StepKey.of("dataset index", INDEX_VERSION).input(file.state()).input(list.state());
+        SideIndex index = StoredJson.computeIfAbsent(store, key.hex(), SideIndex.class, source::process);
+        return new DatasetSide(source, index, /* single= */ false);
+    }
+
+    /** Each labelled frame once, with the objects of all segments that hold it; a model would learn those that one lacks as background. */
+    DatasetSide singleFrames() {
+        return new DatasetSide(source, index, /* single= */ true);
     }
 
     @Override
     public int size() {
-        return segments.size();
+        return entries.size();
     }
 
-    /** @throws FlowCutException of type BadInput when it is not one of the dataset's videos, or an object is not seen in every frame */
+    /** @throws FlowCutException of type BadInput when an annotation is malformed, or its object is not seen in every frame */
     @Override
-    public Example get(int index) {
-        VisFile.Video entry = segments.get(index);
-        VisFile.Origin origin = origin(index);
-        DatasetVideo video = videos.get(origin.videoId());
-        if (video == null) {
-            throw malformed(entry, ".source_video: videos.jsonl has no " + origin.videoId());
-        }
-        if (video.width() != entry.width() || video.height() != entry.height()) {
-            String size = entry.width() + "x" + entry.height();
-            throw malformed(entry, ": " + size + ", but the video has " + video.width() + "x" + video.height());
-        }
-        List<Integer> frames = origin.frames();
-        for (int frame : frames) {
-            if (frame >= video.frames()) {
-                throw malformed(entry, ".frames: " + frame + ", but the video has " + video.frames());
-            }
-        }
-        List<SegmentObject> found = new ArrayList<>();
-        for (VisFile.Entry object : objects.getOrDefault(entry.id(), List.of())) {
-            List<Optional<Rle>> masks = file.masks(object, entry);
-            if (masks.contains(Optional.empty())) {
-                throw badInput(file, "annotations[" + object.index() + "]: no mask in one of the segment's frames");
-            }
-            VisFile.Category category = Objects.requireNonNull(file.categories().get(object.categoryId()));
-            found.add(new SegmentObject(object.score(), ComputedList.of(masks, Optional::get), category.name()));
-        }
-        boolean complete = video.isComplete(frames);
-        for (int frame : frames) {
-            complete &= found.size() == fullest.getOrDefault(new Place(video.name(), frame), 0);
-        }
-        return new Example(video, frames, found, complete);
-    }
-
-    /** Each labelled frame once, with the objects of all segments that hold it; a model would learn those that one lacks as background. */
-    List<Example> singleFrames() {
-        Map<Place, List<Integer>> indices = new LinkedHashMap<>();
-        for (int index = 0; index < size(); index++) {
-            VisFile.Origin origin = origin(index);
-            for (int frame : new LinkedHashSet<>(origin.frames())) {
-                indices.computeIfAbsent(new Place(origin.videoId(), frame), any -> new ArrayList<>())
-                        .add(index);
-            }
-        }
-        return ComputedList.of(
-                List.copyOf(indices.entrySet()), one -> merged(one.getKey().frame(), one.getValue()));
-    }
-
-    private Example merged(int frame, List<Integer> indices) {
-        List<Example> holding = indices.stream().map(this::get).toList();
+    public Example get(int position) {
+        Entry entry = entries.get(position);
+        DatasetVideo video = Objects.requireNonNull(source.videos().get(entry.video()));
         List<Found> found = new ArrayList<>();
-        for (Example segment : holding) {
-            Example part = segment.part(segment.frames().indexOf(frame), 1);
-            int first = found.size();
-            part.objects().forEach(object -> found.add(new Found(first, object)));
+        for (Run run : entry.runs()) {
+            Example segment = new Example(video, run.frames(), objects(run, video), entry.complete());
+            Example wanted = single ? segment.part(run.frames().indexOf(entry.frames().get(0)), 1) : segment;
+            wanted.objects().forEach(object -> found.add(new Found(run.segment(), object)));
         }
-        found.sort(Comparator.comparingDouble(one -> -one.object().score()));
-        Stream<SegmentObject> distinct =
-                Suppression.greedy(found, Found::repeats).map(Found::object);
-        DatasetVideo video = holding.get(0).video();
-        return new Example(video, List.of(frame), distinct.toList(), video.isComplete(List.of(frame)));
+        if (single) {
+            found.sort(Comparator.comparingDouble(one -> -one.object().score()));
+        }
+        List<SegmentObject> distinct = Suppression.greedy(found, Found::repeats).map(Found::object).toList();
+        return new Example(video, entry.frames(), distinct, entry.complete());
     }
 
     /** @param segment the same number for the objects of one segment, which are different ones however much they overlap */
-    private record Found(int segment, SegmentObject object) {
+    private record Found(long segment, SegmentObject object) {
 
         boolean repeats(Found other) {
             return segment != other.segment
@@ -136,25 +100,54 @@ public final class DatasetSide extends AbstractList<Example> {
         }
     }
 
+    private List<SegmentObject> objects(Run run, DatasetVideo video) {
+        DatasetFile file = source.file();
+        byte[] list = Bytes.concat(new byte[] {'['}, file.read(run.span()), new byte[] {']'});
+        JsonNode annotations;
+        try (JsonParser parser = JsonFile.parser(new ByteArrayInputStream(list))) {
+            annotations = parser.readValueAsTree();
+        } catch (IOException e) {
+            // It was JSON when it was indexed.
+            throw file.changed();
+        }
+        List<SegmentObject> objects = new ArrayList<>();
+        for (int i = 0; i < run.count(); i++) {
+            if (annotations.path(i).path("video_id").asLong(-1) != run.segment()) {
+                throw file.changed();
+            }
+            String path = "annotations[" + (run.first() + i) + "]";
+            objects.add(object(new JsonPlace(file.toString(), path, annotations.get(i)), run.frames().size(), video));
+        }
+        return objects;
+    }
+
+    private SegmentObject object(JsonPlace annotation, int frames, DatasetVideo video) {
+        JsonPlace segmentations = annotation.get("segmentations");
+        List<Optional<Rle>> masks = List.copyOf(ComputedList.of(segmentations.elements(), mask -> mask.mask(video.width(), video.height())));
+        if (masks.size() != frames) {
+            throw segmentations.problem(masks.size() + " masks, but the video has " + frames + " frames");
+        }
+        if (masks.contains(Optional.empty())) {
+            throw annotation.problem("no mask in one of the segment's frames");
+        }
+        JsonPlace id = annotation.get("category_id");
+        long number = id.whole(Integer.MIN_VALUE, Integer.MAX_VALUE);
+        VisFile.Category category = index.categories().stream()
+                .filter(one -> one.id() == number)
+                .findFirst()
+                .orElseThrow(() -> badInput(source.file(), id.path() + ": no category has the id " + number));
+        JsonPlace score = annotation.get("score");
+        return new SegmentObject(score.isMissing() ? 1 : score.finite(), ComputedList.of(masks, Optional::get), category.name());
+    }
+
     /** The names of the classes, in the order of their numbers. */
     public List<String> classes() {
-        return file.categories().values().stream()
-                .map(VisFile.Category::name)
-                .distinct()
-                .toList();
+        return index.categories().stream().map(VisFile.Category::name).distinct().toList();
     }
 
-    /** The video and the frames of a segment, without reading its masks. */
-    public VisFile.Origin origin(int index) {
-        VisFile.Video entry = segments.get(index);
-        if (entry.length() < 2) {
-            throw malformed(entry, ": a segment needs two frames");
-        }
-        String absent = ": no source_video; expected what flowcut dataset assemble writes";
-        return file.origin(entry).orElseThrow(() -> malformed(entry, absent));
-    }
-
-    private FlowCutException malformed(VisFile.Video entry, String cause) {
-        return badInput(file, "videos[" + entry.index() + "]" + cause);
+    /** The video and the frames of an example, without reading its masks. */
+    public VisFile.Origin origin(int position) {
+        Entry entry = entries.get(position);
+        return new VisFile.Origin(entry.video(), entry.frames());
     }
 }

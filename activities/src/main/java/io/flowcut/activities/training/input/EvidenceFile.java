@@ -5,55 +5,66 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.assembly.VideoEvidence;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.SignOfLife;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.training.input.DatasetFile.Span;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Reads the evidence of a dataset, a video at a time. Thread-safe. */
+/** Reads the evidence of a dataset, a video at a time. The artifact store keeps where the line of each video lies. Thread-safe. */
 final class EvidenceFile {
 
     /** Bytes of the lines that were read last. */
     private static final long CACHED = 32 << 20;
 
-    private record Line(long offset, int bytes) {}
+    private static final int INDEX_VERSION = 1;
 
-    private final Path file;
-    private final Map<String, Line> lines = new HashMap<>();
-    private final Cache<Line, VideoEvidence> recent = Caffeine.newBuilder()
+    private record Index(Map<String, Span> lines) {}
+
+    private final DatasetFile file;
+    private final Index index;
+    private final Cache<Span, VideoEvidence> recent = Caffeine.newBuilder()
             .maximumWeight(CACHED)
-            .<Line, VideoEvidence>weigher((line, evidence) -> line.bytes())
+            .<Span, VideoEvidence>weigher((line, evidence) -> line.length())
             .executor(Runnable::run)
             .build();
 
-    EvidenceFile(Path file) {
+    EvidenceFile(DatasetFile file, ArtifactStore store) {
         this.file = file;
-        try (JsonParser parser = Json.COMPACT.createParser(file.toFile())) {
+        String key = StepKey.of("evidence index", INDEX_VERSION).input(file.state()).hex();
+        index = StoredJson.computeIfAbsent(store, key, Index.class, this::scan);
+    }
+
+    private Index scan() {
+        Map<String, Span> lines = new LinkedHashMap<>();
+        try (JsonParser parser = Json.COMPACT.createParser(file.open())) {
             while (parser.nextToken() != null) {
                 long offset = parser.currentTokenLocation().getByteOffset();
                 JsonNode line = parser.readValueAsTree();
-                lines.put(line.path("video_id").asText(), new Line(offset, (int)
-                        (parser.currentLocation().getByteOffset() - offset)));
+                int length = Math.toIntExact(parser.currentLocation().getByteOffset() - offset);
+                lines.put(line.path("video_id").asText(), new Span(offset, length));
+                SignOfLife.give();
             }
         } catch (IOException e) {
             throw damaged(e);
         }
+        return new Index(lines);
     }
 
     VideoEvidence of(String video) {
-        Line line = lines.get(video);
+        Span line = index.lines().get(video);
         return line == null ? VideoEvidence.NONE : recent.get(line, this::read);
     }
 
-    private VideoEvidence read(Line line) {
-        try (FileChannel channel = FileChannel.open(file)) {
-            return Json.COMPACT.readValue(
-                    Channels.newInputStream(channel.position(line.offset())), VideoEvidence.class);
+    private VideoEvidence read(Span line) {
+        try {
+            return Json.COMPACT.readValue(file.read(line), VideoEvidence.class);
         } catch (IOException e) {
             throw damaged(e);
         }

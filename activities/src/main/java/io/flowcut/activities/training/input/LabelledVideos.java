@@ -5,6 +5,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.label.PartProbes;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FrameSource;
@@ -30,6 +31,10 @@ public record LabelledVideos(Storage storage) {
 
     /** @throws FlowCutException of type BadInput when it is gone, or another than was labelled */
     public VideoInfo info(DatasetVideo video) {
+        Optional<VideoInfo> ofPart = new PartProbes(storage).find(video.uri(), video.digest());
+        if (ofPart.isPresent()) {
+            return ofPart.get();
+        }
         VideoInfo info = new VideoProber(storage).probe(source(video));
         return EarlierReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
                 .orElseThrow(() -> changed(video));
@@ -39,14 +44,17 @@ public record LabelledVideos(Storage storage) {
         return badInput(video.uri(), "the video is not the one that was labelled: its content changed since");
     }
 
+    boolean isImage(DatasetVideo video) {
+        Location place = Location.of(video.uri());
+        return video.frames() <= 1 && FrameFiles.isImage(place.name()) && storage.files().isFile(place);
+    }
+
     /** The frames of a video, or the single image of an annotated dataset; to be closed. */
     public FrameSource frames(DatasetVideo video) {
-        Location place = Location.of(video.uri());
-        boolean still = video.frames() <= 1 && FrameFiles.isImage(place.name());
-        if (!still || !storage.files().isFile(place)) {
+        if (!isImage(video)) {
             return VideoIndex.open(info(video), storage);
         }
-        StillImage image = new StillImage(storage, place);
+        StillImage image = new StillImage(storage, Location.of(video.uri()));
         if (!image.digest().equals(video.digest())) {
             throw changed(video);
         }

@@ -34,7 +34,7 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
      * its negatives.
      */
     List<WholeFrame> labelled(int most) {
-        List<Example> open = new ArrayList<>(Example.spread(examples, CANDIDATES));
+        List<Example> open = new ArrayList<>(dataset.load(Example.spread(examples, CANDIDATES)));
         Set<Example> withNegatives = new LinkedHashSet<>();
         videos().forEach(video -> video.negatives().forEach(mask -> withNegatives.add(empty(video, mask.frame()))));
         open.forEach(one -> withNegatives.remove(empty(one.video(), one.frames().get(0))));

@@ -18,7 +18,6 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.LinkedHashSet;
@@ -69,12 +68,12 @@ public record NextLabels(Storage storage) {
                 FileSystem.Draft val = output.stage("val.json");
                 FileSystem.Draft videos = output.stage("videos.jsonl")) {
             writeSegments(new DigestOutputStream(train.stream(), digest), List.copyOf(classes), selections);
-            Files.copy(dataset.file("val.json"), new DigestOutputStream(val.stream(), digest));
-            Files.copy(dataset.file("videos.jsonl"), new DigestOutputStream(videos.stream(), digest));
+            dataset.copy("val.json", new DigestOutputStream(val.stream(), digest));
+            dataset.copy("videos.jsonl", new DigestOutputStream(videos.stream(), digest));
             if (dataset.hasEvidence()) {
                 output.write(
                         VideoEvidence.FILE,
-                        out -> Files.copy(dataset.file(VideoEvidence.FILE), new DigestOutputStream(out, digest)));
+                        out -> dataset.copy(VideoEvidence.FILE, new DigestOutputStream(out, digest)));
             }
             String hex = Sha256.finish(digest);
             List.of(train, val, videos).forEach(FileSystem.Draft::commit);

@@ -34,6 +34,12 @@ public final class Curve {
     /** Name of the average precision over all thresholds. */
     public static final String AP = "val/AP";
 
+    /** Name of the time that the legs of the round have taken so far, without validations. */
+    public static final String SECONDS = "wall/seconds";
+
+    /** Name of the share of that time in which they waited for data. */
+    public static final String DATA_WAIT = "wall/dataWaitShare";
+
     private static final String MEDIA_TYPE = "application/jsonl";
 
     /** Bytes from which an object is left as it is and another one begun. */
@@ -77,6 +83,13 @@ public final class Curve {
         if (last.isPresent() && last.get().step() > validated) {
             points.add(Point.of(last.get()));
         }
+        return points;
+    }
+
+    /** The points in the last two objects of a curve, of which one may hold nothing but a validation. */
+    static List<Point> end(ArtifactStore store, List<ArtifactRef> curve) {
+        List<Point> points = new ArrayList<>();
+        curve.subList(Math.max(0, curve.size() - 2), curve.size()).forEach(part -> read(store, part, points));
         return points;
     }
 

@@ -1,5 +1,6 @@
 package io.flowcut.activities.training.run;
 
+import io.flowcut.activities.base.step.DataWait;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.WorkFolder;
@@ -75,9 +76,10 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         Optional<RoundState> further =
                 checkpoints.latest().filter(one -> one.step() > request.from().step());
         long start = System.nanoTime();
-        try (ClipSource clips = backend.clips(request.data().uri(), request.config());
+        WallClock clock = new WallClock();
+        try (ClipSource clips = DataWait.during(() -> backend.clips(request.data().uri(), request.config()));
                 TrainingSession session = backend.session(request.config(), clips)) {
-            Leg leg = new Leg(request, checkpoints, session, further.orElse(request.from()));
+            Leg leg = new Leg(request, checkpoints, session, clock, further.orElse(request.from()));
             Optional<String> trouble = leg.train(progress, System.nanoTime() - start);
             boolean arrived = trouble.isEmpty() && leg.state.step() == request.until();
             Optional<ArtifactRef> model =
@@ -95,6 +97,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         private final TrainingLoopConfig loop;
         private final Checkpoints checkpoints;
         private final TrainingSession session;
+        private final WallClock clock;
         private final List<Curve.Point> points = new ArrayList<>();
         private List<ArtifactRef> curve = List.of();
         private long validated;
@@ -103,11 +106,12 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         /** The state that is kept. */
         private RoundState state;
 
-        Leg(LegRequest request, Checkpoints checkpoints, TrainingSession session, RoundState from) {
+        Leg(LegRequest request, Checkpoints checkpoints, TrainingSession session, WallClock clock, RoundState from) {
             until = request.until();
             loop = request.config().loop();
             this.checkpoints = checkpoints;
             this.session = session;
+            this.clock = clock;
             state = from;
             report = from.report();
             from.checkpoint().ifPresent(this::restore);
@@ -122,6 +126,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         private void restore(ArtifactRef ref) {
             Checkpoint before = Checkpoints.read(store, ref);
             curve = before.curve();
+            clock.goOnFrom(Curve.end(store, curve));
             validated = before.validated();
             try (WorkFolder saved = new WorkFolder()) {
                 new StoredFolder(store).fetch(before.files(), saved.path());
@@ -172,7 +177,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             report = Optional.of(new StepReport(
                     step.step(), step.loss(), step.terms(), step.learningRate(), step.gradientNorm(), seconds));
             if (step.step() % loop.logSteps() == 0 || step.step() == 1) {
-                Map<String, Double> values = new HashMap<>();
+                Map<String, Double> values = new HashMap<>(clock.values());
                 values.put(Curve.LOSS, step.loss());
                 step.terms().forEach((term, value) -> values.put(Curve.LOSS + "/" + term, value));
                 values.put("train/learningRate", step.learningRate());

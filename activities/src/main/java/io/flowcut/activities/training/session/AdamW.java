@@ -26,6 +26,7 @@ final class AdamW {
     /** Endings of the names of learned codes. */
     private static final List<String> CODES = List.of("query_feat", "query_embed", "level_embed");
 
+    private final NDManager manager;
     private final Map<String, Parameter> weights;
     private final Map<String, NDArray> moments = new LinkedHashMap<>();
     private final double weightDecay;
@@ -33,6 +34,7 @@ final class AdamW {
 
     /** @param backboneRate factor of the rate for weights of the backbone */
     AdamW(NDManager manager, Map<String, Parameter> weights, double weightDecay, double backboneRate) {
+        this.manager = manager;
         this.weights = weights;
         this.weightDecay = weightDecay;
         this.backboneRate = backboneRate;
@@ -53,13 +55,20 @@ final class AdamW {
      * @param scale factor of all gradients
      */
     void update(long step, double rate, double scale) {
+        // Sending a number to a GPU waits for all its work, so each factor is sent once, and not for each weight.
+        try (NDArray decay = manager.create(1 - rate * weightDecay);
+                NDArray backboneDecay = manager.create(1 - rate * backboneRate * weightDecay)) {
+            weights.forEach((name, weight) -> Pass.withoutGradients(() -> name.startsWith("backbone.")
+                    ? update(name, weight.getArray(), step, rate * backboneRate, backboneDecay, scale)
+                    : update(name, weight.getArray(), step, rate, decay, scale)));
+        }
+    }
+
+    private NDArray update(String name, NDArray array, long step, double rate, NDArray decay, double scale) {
         double meanPart = 1 - Math.pow(BETA1, (double) step);
         double variancePart = Math.sqrt(1 - Math.pow(BETA2, (double) step));
-        weights.forEach((name, weight) -> Pass.withoutGradients(() -> {
-            double own = name.startsWith("backbone.") ? rate * backboneRate : rate;
-            NDArray array = weight.getArray();
             if (array.getShape().dimension() > 1 && CODES.stream().noneMatch(name::endsWith)) {
-                array.muli(1 - own * weightDecay);
+                array.muli(decay);
             }
             try (NDArray gradient = array.getGradient()) {
                 // The engine's denominator lacks the correction of the variance, so rate and epsilon have it.
@@ -67,8 +76,8 @@ final class AdamW {
                         .adamUpdate(
                                 new NDList(array, gradient, moments.get(MEAN + name), moments.get(VARIANCE + name)),
                                 new NDList(array),
-                                (float) own,
-                                (float) (own * variancePart / meanPart),
+                                (float) rate,
+                                (float) (rate * variancePart / meanPart),
                                 0,
                                 (float) scale,
                                 -1,
@@ -79,7 +88,6 @@ final class AdamW {
                                 true);
             }
             return array;
-        }));
     }
 
     void clearGradients() {

@@ -3,6 +3,10 @@ package io.flowcut.activities.base.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -19,6 +23,21 @@ class ReadAheadTest {
             assertThatThrownBy(() -> ahead.get(-1))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage("-1");
+        }
+    }
+
+    @Test
+    void severalThreadsWorkAtOnceAndTheOrderStays() {
+        CountDownLatch later = new CountDownLatch(3);
+        LongFunction<Long> firstEndsLast = position -> {
+            if (position == 0) {
+                assertThat(Uninterruptibles.awaitUninterruptibly(later, 1, TimeUnit.MINUTES)).isTrue();
+            }
+            later.countDown();
+            return position;
+        };
+        try (ReadAhead<Long> ahead = new ReadAhead<>("test", firstEndsLast, 1, 3, 2)) {
+            assertThat(LongStream.range(0, 6).map(ahead::get)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
         }
     }
 

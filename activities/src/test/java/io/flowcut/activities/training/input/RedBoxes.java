@@ -7,6 +7,7 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -31,6 +32,7 @@ public final class RedBoxes {
     private final Storage storage;
     private final int frames;
     private final double speed;
+    private boolean encoded;
     private List<String> classes = List.of(ClassNames.NONE, ClassNames.NONE);
 
     /**
@@ -55,6 +57,12 @@ public final class RedBoxes {
     /** Gives the two boxes classes. */
     public RedBoxes named(String red, String blue) {
         classes = List.of(red, blue);
+        return this;
+    }
+
+    /** Writes each video as an MP4 file, whose colours are no longer pure, and not as a folder of images. */
+    public RedBoxes encoded() {
+        encoded = true;
         return this;
     }
 
@@ -100,10 +108,7 @@ public final class RedBoxes {
         List<String> lines = new ArrayList<>();
         for (int v = 0; v < videos; v++) {
             String name = "video" + v;
-            for (int t = 0; t < frames; t++) {
-                Pictures.write(frame(v, t), folder.resolve("%s/%05d.png".formatted(name, t)));
-            }
-            String uri = base + "/" + name;
+            String uri = base + "/" + (encoded ? writeFile(v, name + ".mp4") : writeFolder(v, name));
             VideoInfo info = new VideoProber(storage).probe(new VideoSource(name, uri, Optional.empty()));
             lines.add(("{\"video_id\":\"%s\",\"uri\":\"%s\",\"split\":\"%s\",\"sha256\":\"%s\",\"length\":%d,"
                             + "\"width\":%d,\"height\":%d}")
@@ -114,6 +119,26 @@ public final class RedBoxes {
         writeSide(dataset.resolve("train.json"), videos, false);
         writeSide(dataset.resolve("val.json"), videos, true);
         return this;
+    }
+
+    private String writeFolder(int video, String name) throws IOException {
+        for (int t = 0; t < frames; t++) {
+            Pictures.write(frame(video, t), folder.resolve("%s/%05d.png".formatted(name, t)));
+        }
+        return name;
+    }
+
+    /** Greens repeat, so each video has a frame rate of its own as well. No two then have the same digest. */
+    private String writeFile(int video, String name) throws IOException {
+        try {
+            TestVideo.mpeg4("mp4", WIDTH, HEIGHT)
+                    .perSecond(10 + video / 128)
+                    .showing(t -> frame(video, t))
+                    .write(folder.resolve(name), frames);
+        } catch (Exception e) {
+            throw new IOException(name + " cannot be encoded", e);
+        }
+        return name;
     }
 
     private static boolean isVal(int video, int videos) {

@@ -23,6 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -125,6 +127,21 @@ class LegTrainerTest {
 
         backend.weights = () -> Optional.of("w".repeat(64));
         assertThat(trainer(ENDLESS).prepare(later).startedMillis()).isEqualTo(2);
+    }
+
+    @Test
+    void theCurveTellsHowLongAllLegsHaveWaitedForData() {
+        backend.realClips = Optional.of(() -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+            return new FakeTraining().clips("", config(20));
+        });
+        RoundState first = trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {}).state();
+        List<Curve.Point> curve = curve(trainer(ENDLESS).run(leg(first, 20, 20), heartbeat -> {}).state());
+
+        assertThat(curve).extracting(point -> point.values().get(Curve.SECONDS)).isSorted();
+        Map<String, Double> last = curve.get(curve.size() - 1).values();
+        assertThat(last.get(Curve.DATA_WAIT)).isStrictlyBetween(0.0, 1.0);
+        assertThat(last.get(Curve.DATA_WAIT) * last.get(Curve.SECONDS)).isGreaterThanOrEqualTo(2 * 0.05);
     }
 
     @Test
