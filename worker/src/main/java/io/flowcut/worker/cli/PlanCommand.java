@@ -1,9 +1,6 @@
 package io.flowcut.worker.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.AnyFiles;
-import io.flowcut.activities.base.storage.Json;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.label.Planner;
 import io.flowcut.activities.models.Architectures;
@@ -12,15 +9,15 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.report.RunSummary;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoPlan;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.video.probe.LengthLimit;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -36,7 +33,10 @@ import picocli.CommandLine.Option;
             "",
             "For an estimate, first label a sample of your videos on a machine like the workers: a CPU machine"
                     + " for the default method, which uses no GPU. The plan is the number of frames"
-                    + " times the seconds a frame took there, divided among the workers. Allow for preemptions: each one loses the unfinished chunks of its worker."
+                    + " times the seconds a frame took there, divided among the workers. Allow for preemptions: each one loses the unfinished chunks of its worker.",
+            "",
+            "It also estimates the requests to S3, the stored bytes and Temporal's billed actions of a submitted job with the sample's settings and layout"
+                    + " (docs/large-jobs.md)."
         },
         footer = {
             "",
@@ -48,6 +48,9 @@ import picocli.CommandLine.Option;
 final class PlanCommand extends BaseCommand {
     @Option(names = "--frames", paramLabel = "N", description = "Frames of all videos together.")
     private long frames;
+
+    @Option(names = "--videos", paramLabel = "N", description = "Number of videos; default: they are as long as the measured ones.")
+    private long videos;
 
     @Option(
             names = "--measured",
@@ -75,7 +78,7 @@ final class PlanCommand extends BaseCommand {
 
     @Override
     void execute() {
-        if (Stream.of("--frames", "--measured", "--workers", "--price", "--cores")
+        if (Stream.of("--frames", "--videos", "--measured", "--workers", "--price", "--cores")
                 .noneMatch(this::isGiven)) {
             printSteps();
             return;
@@ -87,17 +90,80 @@ final class PlanCommand extends BaseCommand {
         require(
                 frames >= 1 && workers >= 1 && cores >= 1 && price >= 0,
                 "--frames, --workers and --cores must be at least 1, --price at least 0");
-        double secondsPerFrame =
-                secondsPerFrame(Files.isDirectory(measured) ? measured.resolve(OutputNames.SUMMARY) : measured);
-        double workerHours = frames * secondsPerFrame / 3600;
-        double hours = workerHours / workers;
-        double cost = workerHours * price;
+        require(!isGiven("--videos") || (videos >= 1 && videos <= frames), "--videos must be from 1 to --frames");
+        printEstimate(MeasuredRun.read(measured));
+    }
+
+    /**
+     * What is not known is left out.
+     *
+     * @param temporalActions with the heartbeats
+     */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    private record Estimate(
+            double secondsPerFrame,
+            double hours,
+            double cost,
+            double cpuHours,
+            long videos,
+            Optional<Long> s3Requests,
+            Optional<Long> labelBytes,
+            Optional<Long> artifactBytes,
+            Optional<Long> temporalActions,
+            Optional<Long> heartbeats) {}
+
+    private void printEstimate(MeasuredRun sample) {
+        long count = isGiven("--videos") ? videos : sample.videosOf(frames);
+        if (isGiven("--videos")) {
+            checkLength(frames / count);
+        }
+        double workerHours = frames * sample.secondsPerFrame() / 3600;
+        Optional<JobUsage> usage = sample.usage(frames, count);
+        // A worker runs an activity on each core.
+        Optional<Long> heartbeats = usage.map(job -> Math.round(job.heartbeats(3600 * workerHours * cores)));
+        Estimate estimate = new Estimate(
+                sample.secondsPerFrame(),
+                workerHours / workers,
+                workerHours * price,
+                workerHours * cores,
+                count,
+                usage.map(job -> Math.round(job.requests())),
+                sample.labelBytes(frames),
+                sample.artifactBytes(frames),
+                usage.map(job -> Math.round(job.activities() + job.events()) + heartbeats.orElseThrow()),
+                heartbeats);
         printf(
                 "%d frames at %.3f s on %d workers: %.1f hours, cost %.2f%n",
-                frames, secondsPerFrame, workers, hours, cost);
-        printf("%.1f CPU-hours on %d cores a worker%n", workerHours * cores, cores);
-        record Estimate(double secondsPerFrame, double hours, double cost, double cpuHours) {}
-        json.print(terminal(), new Estimate(secondsPerFrame, hours, cost, workerHours * cores));
+                frames, estimate.secondsPerFrame(), workers, estimate.hours(), estimate.cost());
+        printf("%.1f CPU-hours on %d cores a worker%n", estimate.cpuHours(), cores);
+        printUsage(estimate);
+        json.print(terminal(), estimate);
+    }
+
+    private void printUsage(Estimate estimate) {
+        if (estimate.s3Requests().isPresent()) {
+            printf("S3: about %,d requests for %,d %s%n", estimate.s3Requests().get(), estimate.videos(), estimate.videos() == 1 ? "video" : "videos");
+            printf(
+                    "Temporal: about %,d billed actions, of which %,d are heartbeats%n",
+                    estimate.temporalActions().orElseThrow(), estimate.heartbeats().orElseThrow());
+        } else {
+            println("S3 and Temporal: not known, since the measured run does not have the plans of its videos; label the sample again");
+        }
+        println("stored labels: " + estimate.labelBytes().map(PlanCommand::size).orElse("not known, since none lie beside run.json"));
+        println("stored artifacts: " + estimate.artifactBytes().map(PlanCommand::size).orElse("not known, since the store of the measured run is not in its folder"));
+    }
+
+    private static String size(long bytes) {
+        return bytes < 1e9 ? String.format(Locale.ROOT, "about %.1f MB", bytes / 1e6) : String.format(Locale.ROOT, "about %,.1f GB", bytes / 1e9);
+    }
+
+    /** Workers may have a larger heap than this process, so only what no heap allows is refused. */
+    private void checkLength(long ofAVideo) {
+        LengthLimit limit = LengthLimit.ofThisProcess();
+        require(ofAVideo <= LengthLimit.IN_ANY_HEAP, limit.refusal(ofAVideo));
+        if (ofAVideo > limit.frames()) {
+            note("a worker like this process would refuse the videos: " + limit.refusal(ofAVideo));
+        }
     }
 
     private void printSteps() {
@@ -151,32 +217,5 @@ final class PlanCommand extends BaseCommand {
                         ? ""
                         : "; finds the objects of " + String.join(" and ", stage.proposers()))
                 + (stage.inputs().isEmpty() ? "" : "; reads " + String.join(", ", stage.inputs()));
-    }
-
-    private static double secondsPerFrame(Path file) {
-        JsonNode run;
-        try {
-            run = Json.COMPACT.readTree(file.toFile());
-        } catch (IOException e) {
-            throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
-        }
-        long labelled = run.at("/counts/frames").asLong();
-        double seconds = run.path("seconds").asDouble();
-        if (labelled < 1 || seconds <= 0) {
-            throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
-        }
-        for (JsonNode step : run.path("steps")) {
-            if (step.path("reused").asLong() > 0) {
-                throw FlowCutException.badInput(
-                        file,
-                        "this run reused earlier results, so its time says little; label videos that were never labelled"
-                                + " here, or with --set storage.scratch=NEW-FOLDER");
-            }
-            // Nearly all of it is the start of the run, which a long job pays once.
-            if (step.path("step").asText().equals(RunSummary.OTHER)) {
-                seconds -= step.path("seconds").asDouble();
-            }
-        }
-        return seconds / labelled;
     }
 }

@@ -40,6 +40,18 @@ class PlanCommandTest extends CommandTest {
         assertThat(json.get("hours").asDouble()).isEqualTo(2.5);
         assertThat(json.get("cost").asDouble()).isEqualTo(20);
         assertThat(json.get("cpuHours").asDouble()).isEqualTo(80);
+        assertThat(json.has("s3Requests")).isFalse();
+        assertThat(out.toString()).contains("S3 and Temporal: not known", "stored labels: not known");
+    }
+
+    @Test
+    void refusesVideosThatNoWorkerCouldLabel() throws IOException {
+        Files.writeString(folder.resolve("run.json"), runJson(0));
+
+        assertThat(run("plan", "--measured", folder.toString(), "--frames", "5000000000", "--videos", "2")).isEqualTo(2);
+        assertThat(err.toString()).contains("2500000000 frames are too many for one video");
+        assertThat(run("plan", "--measured", folder.toString(), "--frames", "5", "--videos", "6")).isEqualTo(2);
+        assertThat(err.toString()).contains("--videos must be from 1 to --frames");
     }
 
     @Test

@@ -10,6 +10,13 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.FileProbe;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes frames of a dataset's videos for many threads. Each borrows a reader of its own, and the last ones stay open. Thread-safe. */
 final class VideoReaders implements AutoCloseable {
+    private static final int VERSION = 1;
     private static final int IDLE_READERS = 8;
 
     /** Videos whose probes are remembered, with about 1 KB each. */
@@ -59,13 +67,44 @@ final class VideoReaders implements AutoCloseable {
         synchronized (first) {
             info = first.info;
             if (info == null) {
-                info = videos.info(video);
+                info = probe(video);
                 RgbImage image = decode(video, info, frame);
                 first.info = info;
                 return image;
             }
         }
         return decode(video, info, frame);
+    }
+
+    /**
+     * To look a probe up in S3 takes a dozen requests, and every leg would ask for every video again. So the scratch folder keeps the answer. A reader
+     * still notices a video that has changed.
+     */
+    private VideoInfo probe(DatasetVideo video) {
+        if (Location.of(video.uri()).path().isPresent()) {
+            return videos.info(video);
+        }
+        Scratch scratch = videos.storage().scratch();
+        String key = StepKey.of("labelled video", VERSION).input(video.uri()).input(video.digest()).hex();
+        return scratch.read(key).flatMap(this::stillIndexed).orElseGet(() -> {
+            VideoInfo info = videos.info(video);
+            scratch.write(key, out -> out.write(Json.bytes(info)));
+            return info;
+        });
+    }
+
+    /** Empty where a power cut has damaged the answer, or the store no longer has its index. */
+    private Optional<VideoInfo> stillIndexed(byte[] answer) {
+        try {
+            VideoInfo info = Json.COMPACT.readValue(answer, VideoInfo.class);
+            VideoIndex.of(info, videos.storage().artifacts());
+            return Optional.of(info);
+        } catch (IOException e) {
+            return Optional.empty();
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
+            return Optional.empty();
+        }
     }
 
     private RgbImage decode(DatasetVideo video, VideoInfo info, int frame) {

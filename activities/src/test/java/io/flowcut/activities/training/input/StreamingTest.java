@@ -96,7 +96,7 @@ class StreamingTest {
 
     @Test
     @Tag("slow")
-    void aLaterLegFetchesOnlyTheLabelsThatItUses() throws Exception {
+    void aLaterLegFetchesOnlyWhatItUses() throws Exception {
         try (S3Server server = new S3Server(folder.resolve("s3"));
                 FaultyProxy counter = new FaultyProxy(server.port(), 0, 0)) {
             String base = "s3://" + S3Server.BUCKET;
@@ -104,8 +104,11 @@ class StreamingTest {
             String uri;
             Example expected;
             try (Storage first = new Storage(options)) {
-                uri = new RedBoxes(Files.createDirectories(server.file("set")), base + "/set", first, 2500, 0.004).encoded().write(1).uri();
+                uri = new RedBoxes(Files.createDirectories(server.file("set")), base + "/set", first, 2100, 0.004).encoded().write(1).uri();
                 expected = AssembledDataset.open(uri, first).train().singleFrames().get(2000);
+                try (VideoReaders videos = new VideoReaders(first)) {
+                    videos.read(expected.video(), 0);
+                }
             }
             AtomicLong downloaded = new AtomicLong();
             try (Storage later = new Storage(options, (what, bytes) -> downloaded.addAndGet(what == Quantity.BYTES_DOWNLOADED ? bytes : 0))) {
@@ -115,6 +118,11 @@ class StreamingTest {
                 assertThat(frames.get(2000)).isEqualTo(expected);
                 assertThat(counter.calls() - opened).isBetween(2, 3);
                 assertThat(downloaded.get()).isLessThan(Files.size(server.file("set/dataset/train.json")) / 10);
+                int labelled = counter.calls();
+                try (VideoReaders videos = new VideoReaders(later)) {
+                    videos.read(expected.video(), 2000);
+                }
+                assertThat(counter.calls() - labelled).as("requests for the index of the video").isOne();
             }
         }
     }

@@ -1,0 +1,139 @@
+package io.flowcut.worker.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.VideoPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The finished labelling of a sample, from which a larger job is estimated. */
+record MeasuredRun(Path file, JsonNode run) {
+    private static final List<String> PACKED =
+            List.of(OutputNames.PACKED, OutputNames.MASK_TABLE, OutputNames.FRAME_TABLE, OutputNames.SEGMENT_TABLE);
+    private static final List<String> FILES = List.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS, OutputNames.MASKS);
+
+    /**
+     * @param place its run.json, or the folder of that
+     * @throws FlowCutException of type BadInput when it is none, or has measured nothing
+     */
+    static MeasuredRun read(Path place) {
+        Path file = Files.isDirectory(place) ? place.resolve(OutputNames.SUMMARY) : place;
+        MeasuredRun measured;
+        try {
+            measured = new MeasuredRun(file, Json.COMPACT.readTree(file.toFile()));
+        } catch (IOException e) {
+            throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
+        }
+        if (measured.frames() < 1 || measured.run.path("seconds").asDouble() <= 0) {
+            throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
+        }
+        if (measured.run.path("steps").valueStream().anyMatch(step -> step.path("reused").asLong() > 0)) {
+            throw FlowCutException.badInput(
+                    file,
+                    "this run reused earlier results, so its time says little; label videos that were never labelled"
+                            + " here, or with --set storage.scratch=NEW-FOLDER");
+        }
+        return measured;
+    }
+
+    long frames() {
+        return run.at("/counts/frames").asLong();
+    }
+
+    /** How many videos of the sample's mean length have so many frames. */
+    long videosOf(long frames) {
+        return Math.max(1, Math.round((double) frames * run.at("/counts/videos").asLong() / frames()));
+    }
+
+    double secondsPerFrame() {
+        // Nearly all of the time outside of the steps is the start of the run, which a long job pays once.
+        return (run.path("seconds").asDouble() - step(run, RunSummary.OTHER).path("seconds").asDouble()) / frames();
+    }
+
+    private static JsonNode step(JsonNode runOrVideo, String name) {
+        return runOrVideo
+                .path("steps")
+                .valueStream()
+                .filter(step -> step.path("step").asText().equals(name))
+                .findFirst()
+                .orElseGet(Json.COMPACT::missingNode);
+    }
+
+    /**
+     * That of a job whose videos are like those of the sample, each made longer or shorter by the same factor. It is empty for a run of a release
+     * that made no plans.
+     */
+    Optional<JobUsage> usage(long frames, long videos) {
+        JsonNode sample = run.path("videos");
+        if (sample.isEmpty() || !sample.valueStream().allMatch(video -> video.hasNonNull("plan"))) {
+            return Optional.empty();
+        }
+        PipelineConfig config = config();
+        double copies = (double) videos / sample.size();
+        double longer = frames / copies / frames();
+        JobUsage usage = JobUsage.ofJob(config);
+        for (JsonNode video : sample) {
+            VideoPlan plan = value(video.path("plan"), VideoPlan.class);
+            int labelled = value(video.at("/footage/labelled"), LabelledFrames.class).count();
+            int distinct = step(video, Step.MATCHING.label()).path("computed").asInt(labelled);
+            usage = usage.plus(JobUsage.ofVideo(plan, config, scaled(labelled, longer), scaled(distinct, longer)).times(copies));
+        }
+        return Optional.of(usage);
+    }
+
+    /** At most a billion, which leaves room for rounding up to chunks. */
+    private static int scaled(int frames, double factor) {
+        return (int) Math.max(1, Math.min(1e9, Math.rint(frames * factor)));
+    }
+
+    private <T> T value(JsonNode node, Class<T> type) {
+        try {
+            return Json.COMPACT.readerFor(type).readValue(node.toString());
+        } catch (IOException e) {
+            throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
+        }
+    }
+
+    private PipelineConfig config() {
+        return ConfigLoader.ofRun(run.path("config")).pipeline();
+    }
+
+    /** Those of the labels beside run.json, for so many frames; empty where they are not there. */
+    Optional<Long> labelBytes(long frames) {
+        return bytes(Files.exists(file.resolveSibling(OutputNames.PACKED)) ? PACKED : FILES, frames);
+    }
+
+    /** The same of the artifacts. A store outside of the folder may hold those of other jobs too, and is not measured. */
+    Optional<Long> artifactBytes(long frames) {
+        return run.at("/config/storage/uri").asText().isBlank()
+                ? bytes(List.of(OutputNames.ARTIFACTS), frames)
+                : Optional.empty();
+    }
+
+    private Optional<Long> bytes(List<String> names, long frames) {
+        LongAdder sum = new LongAdder();
+        for (String name : names) {
+            DiskFiles.FAST.stat(Location.of(file.resolveSibling(name))).ifPresent(entry -> {
+                if (entry.folder()) {
+                    DiskFiles.FAST.walk(entry.location(), below -> sum.add(below.size()));
+                } else {
+                    sum.add(entry.size());
+                }
+            });
+        }
+        return Optional.of(Math.round(sum.doubleValue() * frames / frames())).filter(any -> sum.sum() > 0);
+    }
+}
