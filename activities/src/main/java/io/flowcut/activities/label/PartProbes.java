@@ -21,7 +21,10 @@ public record PartProbes(Storage storage) {
     private static final int VERSION = 1;
 
     private static String key(String uri, String digest) {
-        return StepKey.of("probe of a part", VERSION).input(Location.of(uri).uri()).input(digest).hex();
+        return StepKey.of("probe of a part", VERSION)
+                .input(Location.of(uri).uri())
+                .input(digest)
+                .hex();
     }
 
     public void remember(VideoInfo info) {
@@ -31,7 +34,8 @@ public record PartProbes(Storage storage) {
                 && source.settings().toneMap() == FootageConfig.DEFAULT.toneMap()
                 && VideoIndex.of(info, storage.artifacts()) instanceof VideoIndex.File) {
             VideoSource plain = new VideoSource(source.videoId(), source.uri(), Optional.empty());
-            VideoInfo whole = new VideoInfo(plain, info.digest(), info.frames(), info.width(), info.height(), info.index(), info.warnings());
+            VideoInfo whole = new VideoInfo(
+                    plain, info.digest(), info.frames(), info.width(), info.height(), info.index(), info.warnings());
             StoredJson.keep(storage.artifacts(), key(source.uri(), info.digest()), whole);
         }
     }
@@ -39,7 +43,8 @@ public record PartProbes(Storage storage) {
     /** The whole video, without a view. It is empty unless the file is still as it was, and its index still in the store. */
     public Optional<VideoInfo> find(String uri, String digest) {
         try {
-            return StoredJson.find(storage.artifacts(), key(uri, digest), VideoInfo.class).filter(this::isUnchanged);
+            return StoredJson.find(storage.artifacts(), key(uri, digest), VideoInfo.class)
+                    .filter(this::isUnchanged);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             return Optional.empty();
@@ -47,7 +52,8 @@ public record PartProbes(Storage storage) {
     }
 
     private boolean isUnchanged(VideoInfo info) {
-        Optional<FileSystem.Entry> now = storage.files().stat(Location.of(info.source().uri()));
+        Optional<FileSystem.Entry> now =
+                storage.files().stat(Location.of(info.source().uri()));
         return now.isPresent()
                 && VideoIndex.of(info, storage.artifacts()) instanceof VideoIndex.File then
                 && then.size() == now.get().size()

@@ -40,7 +40,10 @@ record MeasuredRun(Path file, JsonNode run) {
         if (measured.frames() < 1 || measured.run.path("seconds").asDouble() <= 0) {
             throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
         }
-        if (measured.run.path("steps").valueStream().anyMatch(step -> step.path("reused").asLong() > 0)) {
+        if (measured.run
+                .path("steps")
+                .valueStream()
+                .anyMatch(step -> step.path("reused").asLong() > 0)) {
             throw FlowCutException.badInput(
                     file,
                     "this run reused earlier results, so its time says little; label videos that were never labelled"
@@ -60,7 +63,9 @@ record MeasuredRun(Path file, JsonNode run) {
 
     double secondsPerFrame() {
         // Nearly all of the time outside of the steps is the start of the run, which a long job pays once.
-        return (run.path("seconds").asDouble() - step(run, RunSummary.OTHER).path("seconds").asDouble()) / frames();
+        return (run.path("seconds").asDouble()
+                        - step(run, RunSummary.OTHER).path("seconds").asDouble())
+                / frames();
     }
 
     private static JsonNode step(JsonNode runOrVideo, String name) {
@@ -87,9 +92,11 @@ record MeasuredRun(Path file, JsonNode run) {
         JobUsage usage = JobUsage.ofJob(config);
         for (JsonNode video : sample) {
             VideoPlan plan = value(video.path("plan"), VideoPlan.class);
-            int labelled = value(video.at("/footage/labelled"), LabelledFrames.class).count();
+            int labelled =
+                    value(video.at("/footage/labelled"), LabelledFrames.class).count();
             int distinct = step(video, Step.MATCHING.label()).path("computed").asInt(labelled);
-            usage = usage.plus(JobUsage.ofVideo(plan, config, scaled(labelled, longer), scaled(distinct, longer)).times(copies));
+            usage = usage.plus(JobUsage.ofVideo(plan, config, scaled(labelled, longer), scaled(distinct, longer))
+                    .times(copies));
         }
         return Optional.of(usage);
     }

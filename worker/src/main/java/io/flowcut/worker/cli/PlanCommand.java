@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.label.Planner;
@@ -7,6 +8,7 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.video.probe.LengthLimit;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.video.VideoPlan;
@@ -14,11 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import io.flowcut.activities.video.probe.LengthLimit;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +49,10 @@ final class PlanCommand extends BaseCommand {
     @Option(names = "--frames", paramLabel = "N", description = "Frames of all videos together.")
     private long frames;
 
-    @Option(names = "--videos", paramLabel = "N", description = "Number of videos; default: they are as long as the measured ones.")
+    @Option(
+            names = "--videos",
+            paramLabel = "N",
+            description = "Number of videos; default: they are as long as the measured ones.")
     private long videos;
 
     @Option(
@@ -142,19 +145,29 @@ final class PlanCommand extends BaseCommand {
 
     private void printUsage(Estimate estimate) {
         if (estimate.s3Requests().isPresent()) {
-            printf("S3: about %,d requests for %,d %s%n", estimate.s3Requests().get(), estimate.videos(), estimate.videos() == 1 ? "video" : "videos");
+            printf(
+                    "S3: about %,d requests for %,d %s%n",
+                    estimate.s3Requests().get(), estimate.videos(), estimate.videos() == 1 ? "video" : "videos");
             printf(
                     "Temporal: about %,d billed actions, of which %,d are heartbeats%n",
-                    estimate.temporalActions().orElseThrow(), estimate.heartbeats().orElseThrow());
+                    estimate.temporalActions().orElseThrow(),
+                    estimate.heartbeats().orElseThrow());
         } else {
-            println("S3 and Temporal: not known, since the measured run does not have the plans of its videos; label the sample again");
+            println(
+                    "S3 and Temporal: not known, since the measured run does not have the plans of its videos; label the sample again");
         }
-        println("stored labels: " + estimate.labelBytes().map(PlanCommand::size).orElse("not known, since none lie beside run.json"));
-        println("stored artifacts: " + estimate.artifactBytes().map(PlanCommand::size).orElse("not known, since the store of the measured run is not in its folder"));
+        println("stored labels: "
+                + estimate.labelBytes().map(PlanCommand::size).orElse("not known, since none lie beside run.json"));
+        println("stored artifacts: "
+                + estimate.artifactBytes()
+                        .map(PlanCommand::size)
+                        .orElse("not known, since the store of the measured run is not in its folder"));
     }
 
     private static String size(long bytes) {
-        return bytes < 1e9 ? String.format(Locale.ROOT, "about %.1f MB", bytes / 1e6) : String.format(Locale.ROOT, "about %,.1f GB", bytes / 1e9);
+        return bytes < 1e9
+                ? String.format(Locale.ROOT, "about %.1f MB", bytes / 1e6)
+                : String.format(Locale.ROOT, "about %,.1f GB", bytes / 1e9);
     }
 
     /** Workers may have a larger heap than this process, so only what no heap allows is refused. */

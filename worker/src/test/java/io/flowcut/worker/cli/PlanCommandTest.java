@@ -48,9 +48,11 @@ class PlanCommandTest extends CommandTest {
     void refusesVideosThatNoWorkerCouldLabel() throws IOException {
         Files.writeString(folder.resolve("run.json"), runJson(0));
 
-        assertThat(run("plan", "--measured", folder.toString(), "--frames", "5000000000", "--videos", "2")).isEqualTo(2);
+        assertThat(run("plan", "--measured", folder.toString(), "--frames", "5000000000", "--videos", "2"))
+                .isEqualTo(2);
         assertThat(err.toString()).contains("2500000000 frames are too many for one video");
-        assertThat(run("plan", "--measured", folder.toString(), "--frames", "5", "--videos", "6")).isEqualTo(2);
+        assertThat(run("plan", "--measured", folder.toString(), "--frames", "5", "--videos", "6"))
+                .isEqualTo(2);
         assertThat(err.toString()).contains("--videos must be from 1 to --frames");
     }
 

@@ -63,7 +63,9 @@ final class MeteredJobs implements AutoCloseable {
         Path videos = Files.createDirectories(s3.file("videos/" + name));
         for (int i = 0; i < clips; i++) {
             int start = clipsMade++;
-            TestVideo.mpeg4("mp4", 96, 64).showing(t -> frame(start + t / 8.0)).write(videos.resolve("clip" + i + ".mp4"), frames);
+            TestVideo.mpeg4("mp4", 96, 64)
+                    .showing(t -> frame(start + t / 8.0))
+                    .write(videos.resolve("clip" + i + ".mp4"), frames);
         }
         return videos;
     }
@@ -86,7 +88,8 @@ final class MeteredJobs implements AutoCloseable {
         clips(name, clips, frames);
         int requests = counter.calls();
         long bytes = bytes();
-        List<String> submit = new ArrayList<>(List.of("submit", BUCKET + "/videos/" + name, "--out", BUCKET + "/" + name));
+        List<String> submit =
+                new ArrayList<>(List.of("submit", BUCKET + "/videos/" + name, "--out", BUCKET + "/" + name));
         submit.addAll(options);
         String job = succeed(submit.toArray(String[]::new)).lastLine();
         succeed("result", job);
@@ -101,25 +104,37 @@ final class MeteredJobs implements AutoCloseable {
 
     private long bytes() throws IOException {
         return FileTree.files(s3.file("")).stream()
-                .filter(file -> !REPORT.contains(file.getFileName().toString())).mapToLong(file -> file.toFile().length()).sum();
+                .filter(file -> !REPORT.contains(file.getFileName().toString()))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
     /** Those of the last run of a workflow, of the runs before it, and of their children. */
     private long actions(String workflow, Optional<String> run) {
         long actions = 0;
-        for (HistoryEvent event : client.fetchHistory(workflow, run.orElse(null)).getEvents()) {
+        for (HistoryEvent event :
+                client.fetchHistory(workflow, run.orElse(null)).getEvents()) {
             actions += switch (event.getEventType()) {
                 case EVENT_TYPE_WORKFLOW_EXECUTION_STARTED -> {
-                    String before = event.getWorkflowExecutionStartedEventAttributes().getContinuedExecutionRunId();
+                    String before =
+                            event.getWorkflowExecutionStartedEventAttributes().getContinuedExecutionRunId();
                     yield 1 + (before.isEmpty() ? 0 : actions(workflow, Optional.of(before)));
                 }
                 case EVENT_TYPE_START_CHILD_WORKFLOW_EXECUTION_INITIATED ->
-                    1 + actions(event.getStartChildWorkflowExecutionInitiatedEventAttributes().getWorkflowId(), Optional.empty());
-                case EVENT_TYPE_ACTIVITY_TASK_STARTED -> event.getActivityTaskStartedEventAttributes().getAttempt();
+                    1
+                            + actions(
+                                    event.getStartChildWorkflowExecutionInitiatedEventAttributes()
+                                            .getWorkflowId(),
+                                    Optional.empty());
+                case EVENT_TYPE_ACTIVITY_TASK_STARTED ->
+                    event.getActivityTaskStartedEventAttributes().getAttempt();
                 case EVENT_TYPE_TIMER_STARTED, EVENT_TYPE_WORKFLOW_EXECUTION_SIGNALED -> 1;
-                case EVENT_TYPE_MARKER_RECORDED -> event.getMarkerRecordedEventAttributes().getMarkerName().equals("SideEffect") ? 1 : 0;
+                case EVENT_TYPE_MARKER_RECORDED ->
+                    event.getMarkerRecordedEventAttributes().getMarkerName().equals("SideEffect") ? 1 : 0;
                 case EVENT_TYPE_UPSERT_WORKFLOW_SEARCH_ATTRIBUTES -> {
-                    Map<String, ?> changed = event.getUpsertWorkflowSearchAttributesEventAttributes().getSearchAttributes().getIndexedFieldsMap();
+                    Map<String, ?> changed = event.getUpsertWorkflowSearchAttributesEventAttributes()
+                            .getSearchAttributes()
+                            .getIndexedFieldsMap();
                     yield changed.containsKey("TemporalChangeVersion") ? 0 : 1;
                 }
                 default -> 0;

@@ -49,13 +49,21 @@ class UsageEstimateTest {
     }
 
     private static JsonNode estimate(Path sample, int clips, int frames) throws IOException {
-        return Json.COMPACT.readTree(
-                succeed("plan", "--measured", sample.toString(), "--frames", "" + clips * frames, "--videos", "" + clips, "--json"));
+        return Json.COMPACT.readTree(succeed(
+                "plan",
+                "--measured",
+                sample.toString(),
+                "--frames",
+                "" + clips * frames,
+                "--videos",
+                "" + clips,
+                "--json"));
     }
 
     private static void assertCounts(JsonNode estimate, Counted counted) {
         assertThat(estimate.get("s3Requests").asLong()).isCloseTo(counted.requests(), withinPercentage(20));
-        assertThat(estimate.get("temporalActions").asLong() - estimate.get("heartbeats").asLong())
+        assertThat(estimate.get("temporalActions").asLong()
+                        - estimate.get("heartbeats").asLong())
                 .isCloseTo(counted.actions(), withinPercentage(20));
     }
 
@@ -63,20 +71,38 @@ class UsageEstimateTest {
     @ValueSource(strings = {"files", "packed"})
     void aSampleOnADiskTellsWhatAJobInS3Takes(String layout) throws Exception {
         Path sample = folder.resolve("sample-" + layout);
-        succeed("label", jobs.clips("sample-" + layout, 1, FRAMES).toString(), "--out", sample.toString(), "--layout", layout);
+        succeed(
+                "label",
+                jobs.clips("sample-" + layout, 1, FRAMES).toString(),
+                "--out",
+                sample.toString(),
+                "--layout",
+                layout);
         JsonNode estimate = estimate(sample, 3, FRAMES);
 
         Counted counted = jobs.run(layout, 3, FRAMES, List.of("--layout", layout));
 
         assertCounts(estimate, counted);
-        assertThat(estimate.get("labelBytes").asLong() + estimate.get("artifactBytes").asLong())
+        assertThat(estimate.get("labelBytes").asLong()
+                        + estimate.get("artifactBytes").asLong())
                 .isCloseTo(counted.bytes(), withinPercentage(20));
     }
 
     @Test
     void chunksAreCountedForEachOfTheirStages() throws Exception {
         Counted counted = jobs.run(
-                "motion", 1, 12, List.of("--layout", "packed", "--set", "fixed.camera=never", "--set", "chunk.frames=2", "--set", "crf.iterations=1"));
+                "motion",
+                1,
+                12,
+                List.of(
+                        "--layout",
+                        "packed",
+                        "--set",
+                        "fixed.camera=never",
+                        "--set",
+                        "chunk.frames=2",
+                        "--set",
+                        "crf.iterations=1"));
 
         JsonNode estimate = estimate(jobs.output("motion"), 1, 12);
 

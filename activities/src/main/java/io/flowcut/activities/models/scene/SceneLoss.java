@@ -159,8 +159,7 @@ final class SceneLoss {
         NDArray terms = NDArrays.stack(new NDList(
                         EngineArrays.scale(named.sum(), -CLASS_WEIGHT / (area + LEAST_CELLS)),
                         EngineArrays.scale(entropy.sum(), 1 / (area + LEAST_SHARE * cells)),
-                        EngineArrays.scale(
-                                distances.sum(), OFFSET_WEIGHT / (votes + LEAST_CELLS))))
+                        EngineArrays.scale(distances.sum(), OFFSET_WEIGHT / (votes + LEAST_CELLS))))
                 .reshape(3, 1);
         return new MaskLoss.Terms(terms.sum(), terms.stopGradient());
     }

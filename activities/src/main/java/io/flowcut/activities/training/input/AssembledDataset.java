@@ -10,6 +10,7 @@ import com.google.common.base.Suppliers;
 import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
@@ -17,20 +18,19 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.activities.base.storage.Parallel;
 import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,7 +186,9 @@ public final class AssembledDataset implements AutoCloseable {
 
     /** Whether its labels or some of its videos lie in S3. */
     boolean isDistant() {
-        return folder.path().isEmpty() || videos.values().stream().anyMatch(video -> Location.of(video.uri()).path().isEmpty());
+        return folder.path().isEmpty()
+                || videos.values().stream()
+                        .anyMatch(video -> Location.of(video.uri()).path().isEmpty());
     }
 
     @Override

@@ -2,12 +2,17 @@ package io.flowcut.activities.training.input;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
 import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.base.step.DataWait;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.solo.SoloHead;
@@ -15,6 +20,7 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NetworkConfig;
@@ -23,17 +29,11 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.google.common.base.Suppliers;
-import io.flowcut.activities.base.step.DataWait;
-import io.flowcut.activities.formats.vis.VisFile;
-import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -86,8 +86,10 @@ public final class DatasetClips implements ClipSource {
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
     private final Runnable decodeOnce;
-    private final Cache<EpochOrder, int[]> orders = Caffeine.newBuilder().maximumSize(4).executor(Runnable::run).build();
-    private final Cache<Integer, Example> donors = Caffeine.newBuilder().initialCapacity(DONOR_POOL).build();
+    private final Cache<EpochOrder, int[]> orders =
+            Caffeine.newBuilder().maximumSize(4).executor(Runnable::run).build();
+    private final Cache<Integer, Example> donors =
+            Caffeine.newBuilder().initialCapacity(DONOR_POOL).build();
 
     /** With a thread for each core, or with more where they would wait for S3. */
     DatasetClips(
@@ -96,7 +98,13 @@ public final class DatasetClips implements ClipSource {
             Storage storage,
             ObjectnessNetwork objectness,
             long cacheBytes) {
-        this(dataset, config, storage, objectness, cacheBytes, dataset.isDistant() ? DISTANT_THREADS : Runtime.getRuntime().availableProcessors());
+        this(
+                dataset,
+                config,
+                storage,
+                objectness,
+                cacheBytes,
+                dataset.isDistant() ? DISTANT_THREADS : Runtime.getRuntime().availableProcessors());
     }
 
     /** @param cacheBytes limit to the frames that are kept in memory, and to the clips beyond two batches that are made ahead */
@@ -112,7 +120,9 @@ public final class DatasetClips implements ClipSource {
         NetworkConfig network = config.network();
         examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
-        inference = network.predictsBoxes() ? sizedForObjects(network, dataset.load(Example.spread(examples, SIZE_SAMPLES))) : network;
+        inference = network.predictsBoxes()
+                ? sizedForObjects(network, dataset.load(Example.spread(examples, SIZE_SAMPLES)))
+                : network;
         augmentation = config.augmentation().zoomed((double) inference.width() / network.width());
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
@@ -253,7 +263,8 @@ public final class DatasetClips implements ClipSource {
     }
 
     private int decode(List<VisFile.Origin> ofVideo) {
-        DatasetVideo video = Objects.requireNonNull(dataset.videos().get(ofVideo.get(0).videoId()));
+        DatasetVideo video =
+                Objects.requireNonNull(dataset.videos().get(ofVideo.get(0).videoId()));
         ofVideo.forEach(example -> frames.read(video, example.frames().get(0)));
         return ofVideo.size();
     }
@@ -261,7 +272,8 @@ public final class DatasetClips implements ClipSource {
     private int index(long position) {
         int place = (int) (position % size());
         int within = place % EpochOrder.WINDOW;
-        return orders.get(new EpochOrder(seed(ORDER, position / size()), size(), place - within), EpochOrder::process)[within];
+        EpochOrder window = new EpochOrder(seed(ORDER, position / size()), size(), place - within);
+        return orders.get(window, EpochOrder::process)[within];
     }
 
     /** That of an epoch's order or of a clip's augmentation, a function of the training's seed and its number. */

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
+import com.google.common.util.concurrent.Striped;
+import io.flowcut.activities.base.step.DataWait;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
@@ -21,10 +23,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import com.google.common.util.concurrent.Striped;
-import java.util.concurrent.locks.Lock;
-import io.flowcut.activities.base.step.DataWait;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
 
 /**
  * Frames of a dataset's videos, reduced to a size and kept in memory up to a limit. They are kept in the scratch folder as well, because

@@ -52,13 +52,15 @@ public final class DatasetSide extends AbstractList<Example> {
         this.index = index;
         this.single = single;
         Runnable restoreOnce = Suppliers.memoize(source::process)::get;
-        entries = new StoredList<>(source.store(), single ? index.frames() : index.segments(), Entry.class, restoreOnce);
+        entries =
+                new StoredList<>(source.store(), single ? index.frames() : index.segments(), Entry.class, restoreOnce);
     }
 
     /** @param list the file that the videos were read from */
     static DatasetSide open(DatasetFile file, DatasetFile list, Map<String, DatasetVideo> videos, ArtifactStore store) {
         SideIndexer source = new SideIndexer(file, videos, store);
-        StepKey key = StepKey.of("dataset index", INDEX_VERSION).input(file.state()).input(list.state());
+        StepKey key =
+                StepKey.of("dataset index", INDEX_VERSION).input(file.state()).input(list.state());
         SideIndex index = StoredJson.computeIfAbsent(store, key.hex(), SideIndex.class, source::process);
         return new DatasetSide(source, index, /* single= */ false);
     }
@@ -81,13 +83,15 @@ public final class DatasetSide extends AbstractList<Example> {
         List<Found> found = new ArrayList<>();
         for (Run run : entry.runs()) {
             Example segment = new Example(video, run.frames(), objects(run, video), entry.complete());
-            Example wanted = single ? segment.part(run.frames().indexOf(entry.frames().get(0)), 1) : segment;
+            Example wanted =
+                    single ? segment.part(run.frames().indexOf(entry.frames().get(0)), 1) : segment;
             wanted.objects().forEach(object -> found.add(new Found(run.segment(), object)));
         }
         if (single) {
             found.sort(Comparator.comparingDouble(one -> -one.object().score()));
         }
-        List<SegmentObject> distinct = Suppression.greedy(found, Found::repeats).map(Found::object).toList();
+        List<SegmentObject> distinct =
+                Suppression.greedy(found, Found::repeats).map(Found::object).toList();
         return new Example(video, entry.frames(), distinct, entry.complete());
     }
 
@@ -116,14 +120,18 @@ public final class DatasetSide extends AbstractList<Example> {
                 throw file.changed();
             }
             String path = "annotations[" + (run.first() + i) + "]";
-            objects.add(object(new JsonPlace(file.toString(), path, annotations.get(i)), run.frames().size(), video));
+            objects.add(object(
+                    new JsonPlace(file.toString(), path, annotations.get(i)),
+                    run.frames().size(),
+                    video));
         }
         return objects;
     }
 
     private SegmentObject object(JsonPlace annotation, int frames, DatasetVideo video) {
         JsonPlace segmentations = annotation.get("segmentations");
-        List<Optional<Rle>> masks = List.copyOf(ComputedList.of(segmentations.elements(), mask -> mask.mask(video.width(), video.height())));
+        List<Optional<Rle>> masks = List.copyOf(
+                ComputedList.of(segmentations.elements(), mask -> mask.mask(video.width(), video.height())));
         if (masks.size() != frames) {
             throw segmentations.problem(masks.size() + " masks, but the video has " + frames + " frames");
         }
@@ -137,12 +145,16 @@ public final class DatasetSide extends AbstractList<Example> {
                 .findFirst()
                 .orElseThrow(() -> badInput(source.file(), id.path() + ": no category has the id " + number));
         JsonPlace score = annotation.get("score");
-        return new SegmentObject(score.isMissing() ? 1 : score.finite(), ComputedList.of(masks, Optional::get), category.name());
+        return new SegmentObject(
+                score.isMissing() ? 1 : score.finite(), ComputedList.of(masks, Optional::get), category.name());
     }
 
     /** The names of the classes, in the order of their numbers. */
     public List<String> classes() {
-        return index.categories().stream().map(VisFile.Category::name).distinct().toList();
+        return index.categories().stream()
+                .map(VisFile.Category::name)
+                .distinct()
+                .toList();
     }
 
     /** The video and the frames of an example, without reading its masks. */

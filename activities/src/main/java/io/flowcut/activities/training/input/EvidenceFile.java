@@ -37,7 +37,8 @@ final class EvidenceFile {
 
     EvidenceFile(DatasetFile file, ArtifactStore store) {
         this.file = file;
-        String key = StepKey.of("evidence index", INDEX_VERSION).input(file.state()).hex();
+        String key =
+                StepKey.of("evidence index", INDEX_VERSION).input(file.state()).hex();
         index = StoredJson.computeIfAbsent(store, key, Index.class, this::scan);
     }
 

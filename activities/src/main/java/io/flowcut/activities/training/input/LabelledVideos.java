@@ -46,7 +46,9 @@ public record LabelledVideos(Storage storage) {
 
     boolean isImage(DatasetVideo video) {
         Location place = Location.of(video.uri());
-        return video.frames() <= 1 && FrameFiles.isImage(place.name()) && storage.files().isFile(place);
+        return video.frames() <= 1
+                && FrameFiles.isImage(place.name())
+                && storage.files().isFile(place);
     }
 
     /** The frames of a video, or the single image of an annotated dataset; to be closed. */

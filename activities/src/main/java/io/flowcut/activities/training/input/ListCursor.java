@@ -86,7 +86,10 @@ final class ListCursor extends AbstractIterator<ListCursor.Element> implements A
 
     private FlowCutException unreadable(IOException e) {
         return e instanceof JsonProcessingException json
-                ? badInput(file, "not JSON: " + json.getOriginalMessage().lines().findFirst().orElse(""))
+                ? badInput(
+                        file,
+                        "not JSON: "
+                                + json.getOriginalMessage().lines().findFirst().orElse(""))
                 : FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
     }
 

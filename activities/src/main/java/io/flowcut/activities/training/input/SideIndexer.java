@@ -54,7 +54,8 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
     }
 
     private static Iterator<Mention> mentions(ListCursor annotations) {
-        return Iterators.transform(annotations, one -> new Mention(id(one.fields().get("video_id")), one.index(), one.span()));
+        return Iterators.transform(
+                annotations, one -> new Mention(id(one.fields().get("video_id")), one.index(), one.span()));
     }
 
     private static long id(JsonPlace value) {
@@ -102,7 +103,10 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
         try (ListCursor segments = segments();
                 ListCursor annotations = annotations()) {
             Map<Long, List<Mention>> bySegment = new LinkedHashMap<>();
-            mentions(annotations).forEachRemaining(one -> bySegment.computeIfAbsent(one.segment(), any -> new ArrayList<>()).add(one));
+            mentions(annotations)
+                    .forEachRemaining(one -> bySegment
+                            .computeIfAbsent(one.segment(), any -> new ArrayList<>())
+                            .add(one));
             Set<Long> ids = new HashSet<>();
             List<Segment> all = new ArrayList<>();
             segments.forEachRemaining(element -> {
@@ -114,7 +118,8 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
             });
             if (!bySegment.isEmpty()) {
                 Mention stray = bySegment.values().iterator().next().get(0);
-                throw badInput(file, "annotations[" + stray.index() + "].video_id: no video has the id " + stray.segment());
+                throw badInput(
+                        file, "annotations[" + stray.index() + "].video_id: no video has the id " + stray.segment());
             }
             Lists lists = new Lists();
             lists.add(all);
@@ -182,18 +187,24 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
             }
             for (Segment segment : all) {
                 boolean complete = segment.video().isComplete(segment.frames())
-                        && places(segment).stream().allMatch(place -> segment.objects() == mostObjects.getOrDefault(place, 0));
+                        && places(segment).stream()
+                                .allMatch(place -> segment.objects() == mostObjects.getOrDefault(place, 0));
                 segments.add(new Entry(segment.video().name(), segment.frames(), segment.runs(), complete));
             }
             holding.forEach((place, own) -> {
                 List<Integer> frame = List.of(place.frame());
-                List<Run> runs = own.stream().flatMap(segment -> segment.runs().stream()).toList();
-                frames.add(new Entry(place.video(), frame, runs, own.get(0).video().isComplete(frame)));
+                List<Run> runs =
+                        own.stream().flatMap(segment -> segment.runs().stream()).toList();
+                frames.add(
+                        new Entry(place.video(), frame, runs, own.get(0).video().isComplete(frame)));
             });
         }
 
         private static List<Place> places(Segment segment) {
-            return segment.frames().stream().distinct().map(frame -> new Place(segment.video().name(), frame)).toList();
+            return segment.frames().stream()
+                    .distinct()
+                    .map(frame -> new Place(segment.video().name(), frame))
+                    .toList();
         }
 
         SideIndex finish() {

@@ -96,7 +96,8 @@ final class StoredList<T> extends AbstractList<T> {
         private void send() {
             ArtifactRef[] sent = new ArtifactRef[unsent.size()];
             store.together(IntStream.range(0, sent.length)
-                    .<Runnable>mapToObj(i -> () -> sent[i] = store.put("application/jsonl", unsent.get(i).toByteArray()))
+                    .<Runnable>mapToObj(i -> () -> sent[i] =
+                            store.put("application/jsonl", unsent.get(i).toByteArray()))
                     .toArray(Runnable[]::new));
             pages.addAll(Arrays.asList(sent));
             unsent.clear();

@@ -3,19 +3,19 @@ package io.flowcut.activities.training.input;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Scratch;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.FileProbe;
-import io.flowcut.workflows.video.VideoInfo;
-import io.flowcut.activities.base.storage.Json;
-import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Scratch;
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +46,10 @@ final class VideoReaders implements AutoCloseable {
 
     private final LabelledVideos videos;
     private final Semaphore pixels = new Semaphore(PIXELS, /* fair= */ true);
-    private final Cache<String, Known> known = Caffeine.newBuilder().maximumSize(KNOWN_VIDEOS).executor(Runnable::run).build();
+    private final Cache<String, Known> known = Caffeine.newBuilder()
+            .maximumSize(KNOWN_VIDEOS)
+            .executor(Runnable::run)
+            .build();
 
     /** The one that was used last is last. */
     private final List<Idle> idle = new ArrayList<>();
@@ -85,7 +88,10 @@ final class VideoReaders implements AutoCloseable {
             return videos.info(video);
         }
         Scratch scratch = videos.storage().scratch();
-        String key = StepKey.of("labelled video", VERSION).input(video.uri()).input(video.digest()).hex();
+        String key = StepKey.of("labelled video", VERSION)
+                .input(video.uri())
+                .input(video.digest())
+                .hex();
         return scratch.read(key).flatMap(this::stillIndexed).orElseGet(() -> {
             VideoInfo info = videos.info(video);
             scratch.write(key, out -> out.write(Json.bytes(info)));
@@ -113,7 +119,8 @@ final class VideoReaders implements AutoCloseable {
             try {
                 return frames.read(frame);
             } finally {
-                // What a decoder makes of damage depends on the frames that it read before, and so on the other threads.
+                // What a decoder makes of damage depends on the frames that it read before, and so on the other
+                // threads.
                 boolean damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
                 giveBack(new Idle(video.name(), frame, frames), !damaged);
             }

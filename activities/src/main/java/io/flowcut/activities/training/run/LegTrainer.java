@@ -77,7 +77,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 checkpoints.latest().filter(one -> one.step() > request.from().step());
         long start = System.nanoTime();
         WallClock clock = new WallClock();
-        try (ClipSource clips = DataWait.during(() -> backend.clips(request.data().uri(), request.config()));
+        try (ClipSource clips =
+                        DataWait.during(() -> backend.clips(request.data().uri(), request.config()));
                 TrainingSession session = backend.session(request.config(), clips)) {
             Leg leg = new Leg(request, checkpoints, session, clock, further.orElse(request.from()));
             Optional<String> trouble = leg.train(progress, System.nanoTime() - start);

@@ -67,27 +67,27 @@ final class AdamW {
     private NDArray update(String name, NDArray array, long step, double rate, NDArray decay, double scale) {
         double meanPart = 1 - Math.pow(BETA1, (double) step);
         double variancePart = Math.sqrt(1 - Math.pow(BETA2, (double) step));
-            if (array.getShape().dimension() > 1 && CODES.stream().noneMatch(name::endsWith)) {
-                array.muli(decay);
-            }
-            try (NDArray gradient = array.getGradient()) {
-                // The engine's denominator lacks the correction of the variance, so rate and epsilon have it.
-                array.getNDArrayInternal()
-                        .adamUpdate(
-                                new NDList(array, gradient, moments.get(MEAN + name), moments.get(VARIANCE + name)),
-                                new NDList(array),
-                                (float) rate,
-                                (float) (rate * variancePart / meanPart),
-                                0,
-                                (float) scale,
-                                -1,
-                                (float) BETA1,
-                                (float) BETA2,
-                                (float) (EPSILON * variancePart),
-                                false,
-                                true);
-            }
-            return array;
+        if (array.getShape().dimension() > 1 && CODES.stream().noneMatch(name::endsWith)) {
+            array.muli(decay);
+        }
+        try (NDArray gradient = array.getGradient()) {
+            // The engine's denominator lacks the correction of the variance, so rate and epsilon have it.
+            array.getNDArrayInternal()
+                    .adamUpdate(
+                            new NDList(array, gradient, moments.get(MEAN + name), moments.get(VARIANCE + name)),
+                            new NDList(array),
+                            (float) rate,
+                            (float) (rate * variancePart / meanPart),
+                            0,
+                            (float) scale,
+                            -1,
+                            (float) BETA1,
+                            (float) BETA2,
+                            (float) (EPSILON * variancePart),
+                            false,
+                            true);
+        }
+        return array;
     }
 
     void clearGradients() {

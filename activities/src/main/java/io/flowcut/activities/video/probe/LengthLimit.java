@@ -41,7 +41,8 @@ public record LengthLimit(long heap) {
     public String refusal(long frames) {
         String limit = frames > IN_ANY_HEAP
                 ? "a video may have " + IN_ANY_HEAP + "; split it"
-                : frames() + " fit into a heap of " + (heap >> 20) + " MiB; split it, or raise -Xmx in FLOWCUT_JAVA_OPTS";
+                : frames() + " fit into a heap of " + (heap >> 20)
+                        + " MiB; split it, or raise -Xmx in FLOWCUT_JAVA_OPTS";
         return frames + " frames are too many for one video: " + limit;
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ReadAheadTest {
@@ -31,7 +31,8 @@ class ReadAheadTest {
         CountDownLatch later = new CountDownLatch(3);
         LongFunction<Long> firstEndsLast = position -> {
             if (position == 0) {
-                assertThat(Uninterruptibles.awaitUninterruptibly(later, 1, TimeUnit.MINUTES)).isTrue();
+                assertThat(Uninterruptibles.awaitUninterruptibly(later, 1, TimeUnit.MINUTES))
+                        .isTrue();
             }
             later.countDown();
             return position;

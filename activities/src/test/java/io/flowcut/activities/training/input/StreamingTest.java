@@ -49,7 +49,8 @@ class StreamingTest {
 
     private Storage storage(String name) {
         Path own = folder.resolve(name);
-        return new Storage(new StorageOptions(own.resolve("store").toString(), "", "", false, "", 0, own.resolve("scratch"), 1 << 28, Set.of()));
+        return new Storage(new StorageOptions(
+                own.resolve("store").toString(), "", "", false, "", 0, own.resolve("scratch"), 1 << 28, Set.of()));
     }
 
     private void editTrain(Consumer<ObjectNode> edit) throws IOException {
@@ -62,19 +63,33 @@ class StreamingTest {
     @Test
     @Tag("slow")
     void theWeightsAreTheSameBytesWithAnyNumberOfThreads() throws IOException {
-        String dataset = RedBoxes.local(folder, storage("labels"), 14, 1).encoded().write(4).uri();
+        String dataset = RedBoxes.local(folder, storage("labels"), 14, 1)
+                .encoded()
+                .write(4)
+                .uri();
 
         assertThat(List.of(weights(dataset, 3), weights(dataset, 32))).containsOnly(weights(dataset, 1));
     }
 
     private String weights(String dataset, int threads) throws IOException {
         TrainingConfig config = Configs.training(
-                Map.of("height", 64, "width", 96, "channels", 32), Map.of("batch", 2, "lossPoints", 256), AugmentationConfig.DEFAULT);
+                Map.of("height", 64, "width", 96, "channels", 32),
+                Map.of("batch", 2, "lossPoints", 256),
+                AugmentationConfig.DEFAULT);
         Path model = folder.resolve("model-" + threads);
         try (Storage storage = storage("threads-" + threads);
-                DatasetClips clips = new DatasetClips(AssembledDataset.open(dataset, storage), config, storage, Runtimes.OBJECTNESS, 1 << 24, threads);
+                DatasetClips clips = new DatasetClips(
+                        AssembledDataset.open(dataset, storage),
+                        config,
+                        storage,
+                        Runtimes.OBJECTNESS,
+                        1 << 24,
+                        threads);
                 DjlTrainingSession session = DjlTrainingSession.open(
-                        new Engines(1), config.loop(), new Mask2FormerLearner(config, clips, Optional.empty()), ComputeDevice.CPU)) {
+                        new Engines(1),
+                        config.loop(),
+                        new Mask2FormerLearner(config, clips, Optional.empty()),
+                        ComputeDevice.CPU)) {
             while (session.step() < 3) {
                 session.advance();
             }
@@ -100,18 +115,24 @@ class StreamingTest {
         try (S3Server server = new S3Server(folder.resolve("s3"));
                 FaultyProxy counter = new FaultyProxy(server.port(), 0, 0)) {
             String base = "s3://" + S3Server.BUCKET;
-            StorageOptions options = S3Server.options(base + "/store", counter.endpoint(), 0, folder.resolve("scratch"));
+            StorageOptions options =
+                    S3Server.options(base + "/store", counter.endpoint(), 0, folder.resolve("scratch"));
             String uri;
             Example expected;
             try (Storage first = new Storage(options)) {
-                uri = new RedBoxes(Files.createDirectories(server.file("set")), base + "/set", first, 2100, 0.004).encoded().write(1).uri();
-                expected = AssembledDataset.open(uri, first).train().singleFrames().get(2000);
+                uri = new RedBoxes(Files.createDirectories(server.file("set")), base + "/set", first, 2100, 0.004)
+                        .encoded()
+                        .write(1)
+                        .uri();
+                expected =
+                        AssembledDataset.open(uri, first).train().singleFrames().get(2000);
                 try (VideoReaders videos = new VideoReaders(first)) {
                     videos.read(expected.video(), 0);
                 }
             }
             AtomicLong downloaded = new AtomicLong();
-            try (Storage later = new Storage(options, (what, bytes) -> downloaded.addAndGet(what == Quantity.BYTES_DOWNLOADED ? bytes : 0))) {
+            try (Storage later = new Storage(
+                    options, (what, bytes) -> downloaded.addAndGet(what == Quantity.BYTES_DOWNLOADED ? bytes : 0))) {
                 DatasetSide frames = AssembledDataset.open(uri, later).train().singleFrames();
                 int opened = counter.calls();
 
@@ -122,7 +143,9 @@ class StreamingTest {
                 try (VideoReaders videos = new VideoReaders(later)) {
                     videos.read(expected.video(), 2000);
                 }
-                assertThat(counter.calls() - labelled).as("requests for the index of the video").isOne();
+                assertThat(counter.calls() - labelled)
+                        .as("requests for the index of the video")
+                        .isOne();
             }
         }
     }
@@ -151,7 +174,9 @@ class StreamingTest {
     @Test
     void anIndexThatTheGarbageCollectionHasTakenIsMadeAgain() throws IOException {
         Storage storage = storage("own");
-        DatasetSide train = AssembledDataset.open(RedBoxes.local(folder, storage, 3, 2).write(1).uri(), storage).train();
+        DatasetSide train = AssembledDataset.open(
+                        RedBoxes.local(folder, storage, 3, 2).write(1).uri(), storage)
+                .train();
 
         WorkFolder.remove(folder.resolve("own/store/objects"));
 
@@ -180,17 +205,23 @@ class StreamingTest {
 
     @Test
     void aVideoOfWhichAPartWasLabelledIsNotProbedAgain() throws IOException {
-        String uri = RedBoxes.local(folder, storage("other"), 20, 1).encoded().write(1).uri();
+        String uri = RedBoxes.local(folder, storage("other"), 20, 1)
+                .encoded()
+                .write(1)
+                .uri();
         Storage storage = storage("own");
         DatasetVideo video = AssembledDataset.open(uri, storage).videos().get("video0");
-        VideoSource part = new VideoSource("part", video.uri(), Optional.empty()).with(FootageConfig.DEFAULT.between(5, 9));
+        VideoSource part =
+                new VideoSource("part", video.uri(), Optional.empty()).with(FootageConfig.DEFAULT.between(5, 9));
         new PartProbes(storage).remember(new VideoProber(storage).probe(part));
         byte[] expected;
         try (DatasetFrames probed = new DatasetFrames(storage("other"), Optional.empty(), 96, 64, 0)) {
             expected = probed.read(video, 17).pixels();
         }
 
-        assertThat(new LabelledVideos(storage).info(video).detected()).as("what a probe would have detected").isEmpty();
+        assertThat(new LabelledVideos(storage).info(video).detected())
+                .as("what a probe would have detected")
+                .isEmpty();
         try (DatasetFrames frames = new DatasetFrames(storage, Optional.empty(), 96, 64, 0)) {
             assertThat(frames.read(video, 17).pixels()).isEqualTo(expected);
         }

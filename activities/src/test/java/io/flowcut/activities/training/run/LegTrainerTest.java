@@ -3,6 +3,7 @@ package io.flowcut.activities.training.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.testing.FakeTraining;
@@ -23,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -135,8 +135,10 @@ class LegTrainerTest {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
             return new FakeTraining().clips("", config(20));
         });
-        RoundState first = trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {}).state();
-        List<Curve.Point> curve = curve(trainer(ENDLESS).run(leg(first, 20, 20), heartbeat -> {}).state());
+        RoundState first =
+                trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {}).state();
+        List<Curve.Point> curve =
+                curve(trainer(ENDLESS).run(leg(first, 20, 20), heartbeat -> {}).state());
 
         assertThat(curve).extracting(point -> point.values().get(Curve.SECONDS)).isSorted();
         Map<String, Double> last = curve.get(curve.size() - 1).values();

@@ -32,11 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
  * of the network. Every step takes a batch of new clips with the default augmentation, and the worker begins with an empty scratch folder.
  * Its name keeps it out of the test suite.
  *
- * <pre>./mvnw -pl activities -am test -Dtest=TrainingInputBenchmark -Dsurefire.failIfNoSpecifiedTests=false -Dvideos=300 -Dsteps=1000</pre>
+ * <pre>./mvnw -pl activities -am test -Dtest=TrainingInputBenchmark -Dsurefire.failIfNoSpecifiedTests=false -Dvideos=300 -Dsteps=3000</pre>
  */
 class TrainingInputBenchmark {
     private static final int VIDEOS = Integer.getInteger("videos", 300);
-    private static final int STEPS = Integer.getInteger("steps", 1000);
+    private static final int STEPS =
+            Integer.getInteger("steps", TrainingConfig.DEFAULT.loop().steps());
     private static final int FRAMES = 40;
     private static final String BUCKET = "s3://" + S3Server.BUCKET;
 
@@ -49,11 +50,20 @@ class TrainingInputBenchmark {
             String dataset;
             try (Storage near = new Storage(server.options(BUCKET + "/store", folder.resolve("labelling")))) {
                 Path set = Files.createDirectories(server.file("set"));
-                dataset = new RedBoxes(set, BUCKET + "/set", near, FRAMES, 0.4).encoded().write(VIDEOS + 1).uri();
+                dataset = new RedBoxes(set, BUCKET + "/set", near, FRAMES, 0.4)
+                        .encoded()
+                        .write(VIDEOS + 1)
+                        .uri();
             }
             int port = freePort();
             Path log = folder.resolve("requests.log");
-            Process proxy = new ProcessBuilder("python3", "../tools/benchmarks/distant_s3.py", "" + port, "" + server.port(), "25", log.toString())
+            Process proxy = new ProcessBuilder(
+                            "python3",
+                            "../tools/benchmarks/distant_s3.py",
+                            "" + port,
+                            "" + server.port(),
+                            "25",
+                            log.toString())
                     .inheritIO()
                     .start();
             try {
@@ -72,7 +82,8 @@ class TrainingInputBenchmark {
                 Settings.with(all.loop(), Map.of("steps", STEPS)),
                 all.augmentation(),
                 all.rounds());
-        try (Storage storage = new Storage(S3Server.options(BUCKET + "/store", endpoint, 3, folder.resolve("training")))) {
+        try (Storage storage =
+                new Storage(S3Server.options(BUCKET + "/store", endpoint, 3, folder.resolve("training")))) {
             FakeTraining backend = new FakeTraining();
             backend.stepMillis = 100;
             backend.realClips = Optional.of(() -> DatasetClips.open(dataset, config, storage, Runtimes.OBJECTNESS));
@@ -82,18 +93,26 @@ class TrainingInputBenchmark {
             RoundState state = RoundState.start(1, 1);
             int legs = 0;
             for (; state.step() < STEPS; legs++) {
-                state = trainer.run(new LegRequest(data, config, state, STEPS), heartbeat -> {}).state();
+                state = trainer.run(new LegRequest(data, config, state, STEPS), heartbeat -> {})
+                        .state();
             }
             System.out.printf(
                     "%d steps in %d legs on %d videos: %.1f s, %d requests%n",
-                    STEPS, legs, VIDEOS, (System.nanoTime() - start) * 1e-9, Files.readAllLines(log).size());
+                    STEPS,
+                    legs,
+                    VIDEOS,
+                    (System.nanoTime() - start) * 1e-9,
+                    Files.readAllLines(log).size());
             List<Curve.Point> curve = Curve.of(storage.artifacts(), state.checkpoint(), Optional.empty());
             curve.stream()
                     .filter(point -> point.step() == 1 || point.step() % 100 == 0)
                     .forEach(point -> System.out.printf(
                             "step %d: %.1f s, of which %.3f waiting for data%n",
-                            point.step(), point.values().get(Curve.SECONDS), point.values().get(Curve.DATA_WAIT)));
-            assertThat(curve.get(curve.size() - 1).values().get(Curve.DATA_WAIT)).isLessThan(0.1);
+                            point.step(),
+                            point.values().get(Curve.SECONDS),
+                            point.values().get(Curve.DATA_WAIT)));
+            assertThat(curve.get(curve.size() - 1).values().get(Curve.DATA_WAIT))
+                    .isLessThan(0.1);
         }
     }
 

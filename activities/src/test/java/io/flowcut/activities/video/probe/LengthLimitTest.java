@@ -13,7 +13,8 @@ class LengthLimitTest {
     void aVideoWhoseTimeStampsCannotFitIsRefusedWithWhatHelps() {
         assertThatCode(() -> limit.check("month.mp4", 72_089_600, TERABYTE)).doesNotThrowAnyException();
         assertThatThrownBy(() -> limit.check("month.mp4", 72_089_601, TERABYTE))
-                .hasMessageContaining("month.mp4: 72089601 frames are too many for one video: 72089600 fit into a heap of 1100 MiB");
+                .hasMessageContaining(
+                        "month.mp4: 72089601 frames are too many for one video: 72089600 fit into a heap of 1100 MiB");
         assertThatThrownBy(() -> new LengthLimit(TERABYTE).check("years.avi", 1L << 31, TERABYTE))
                 .hasMessageEndingWith("a video may have 2147483639; split it");
     }
