@@ -54,7 +54,7 @@ record JobUsage(double requests, double activities, double events) {
         long further = plan.stages(Scope.VIDEO).stream()
                 .filter(stage -> OF_EVERY_VIDEO.stream().noneMatch(stage::is))
                 .count();
-        return VIDEO.plus(FURTHER_VIDEO_STAGE.times(further))
+        return VIDEO.plus(FURTHER_VIDEO_STAGE.times((double) further))
                 .plus(pass(plan.stages(Scope.CHUNK), chunks, chunks * REQUESTS_OF_A_CHUNK))
                 .plus(pass(plan.stages(Scope.PART), parts, parts * REQUESTS_OF_A_PART))
                 .plus(pass(plan.stages(Scope.WINDOW), windows, chunks * REQUESTS_OF_A_CHUNK))

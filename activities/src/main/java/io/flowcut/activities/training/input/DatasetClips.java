@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -85,7 +86,7 @@ public final class DatasetClips implements ClipSource {
     private final int height;
     private final int width;
     private final ReadAhead<TrainingClip> ahead;
-    private final Runnable decodeOnce;
+    private final Supplier<Integer> decodeOnce;
     private final Cache<EpochOrder, int[]> orders =
             Caffeine.newBuilder().maximumSize(4).executor(Runnable::run).build();
     private final Cache<Integer, Example> donors =
@@ -225,7 +226,7 @@ public final class DatasetClips implements ClipSource {
     private TrainingClip make(long position) {
         if (inference.predictsBoxes() && size() <= SMALL_DATASET) {
             // Before the first clip: most frames will be read, and decoding in order is much faster than seeking.
-            decodeOnce.run();
+            var unused = decodeOnce.get();
         }
         SeededRandom random = new SeededRandom(seed(AUGMENTATION, position));
         Example host = randomPart(examples.get(index(position)), random);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The segments with objects of one side of the split, {@code train.json} or {@code val.json}, or their single frames. Each is read from the file
@@ -51,9 +52,8 @@ public final class DatasetSide extends AbstractList<Example> {
         this.source = source;
         this.index = index;
         this.single = single;
-        Runnable restoreOnce = Suppliers.memoize(source::process)::get;
-        entries =
-                new StoredList<>(source.store(), single ? index.frames() : index.segments(), Entry.class, restoreOnce);
+        Supplier<SideIndex> again = Suppliers.memoize(source::process)::get;
+        entries = new StoredList<>(source.store(), single ? index.frames() : index.segments(), Entry.class, again);
     }
 
     /** @param list the file that the videos were read from */

@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -72,14 +73,15 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
             List<Segment> ofVideo = new ArrayList<>();
             long lastId = -1;
             while (segments.hasNext()) {
-                JsonPlace element = segments.next().fields();
+                JsonPlace element = Objects.requireNonNull(segments.next()).fields();
                 long id = id(element.get("id"));
                 if (id <= lastId) {
                     return Optional.empty();
                 }
                 lastId = id;
                 List<Mention> own = new ArrayList<>();
-                while (mentions.hasNext() && mentions.peek().segment() == id) {
+                while (mentions.hasNext()
+                        && Objects.requireNonNull(mentions.peek()).segment() == id) {
                     own.add(mentions.next());
                 }
                 if (own.isEmpty()) {

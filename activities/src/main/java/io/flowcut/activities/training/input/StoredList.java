@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A list of any length in the artifact store, in pages of JSON lines. Only the pages that were read last are in memory. Thread-safe. */
@@ -27,7 +28,7 @@ final class StoredList<T> extends AbstractList<T> {
     private final ArtifactStore store;
     private final Pages stored;
     private final Class<T> type;
-    private final Runnable restore;
+    private final Supplier<?> restore;
     private final Cache<ArtifactRef, List<String>> recent = Caffeine.newBuilder()
             .initialCapacity(KEPT_PAGES)
             .maximumSize(KEPT_PAGES)
@@ -35,7 +36,7 @@ final class StoredList<T> extends AbstractList<T> {
             .build();
 
     /** @param restore writes the same list again, after the garbage collection has taken a page */
-    StoredList(ArtifactStore store, Pages stored, Class<T> type, Runnable restore) {
+    StoredList(ArtifactStore store, Pages stored, Class<T> type, Supplier<?> restore) {
         this.store = store;
         this.stored = stored;
         this.type = type;
@@ -62,7 +63,7 @@ final class StoredList<T> extends AbstractList<T> {
             return store.read(page);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
-            restore.run();
+            var unused = restore.get();
             return store.read(page);
         }
     }
