@@ -169,9 +169,12 @@ final class S3Files implements FileSystem {
             etag = body.response().eTag();
         }
 
+        /** Without an ETag, the time has to tell. Headers give it in whole seconds, and listings more exactly. */
         boolean isOf(Entry entry) {
-            return unquoted(etag).equals(unquoted(entry.stamp()))
-                    && entry.modified().equals(body.response().lastModified());
+            return unquoted(etag).isEmpty()
+                    ? entry.modified().getEpochSecond()
+                            == body.response().lastModified().getEpochSecond()
+                    : unquoted(etag).equals(unquoted(entry.stamp()));
         }
 
         private ResponseInputStream<GetObjectResponse> fetch(@Nullable String same) {

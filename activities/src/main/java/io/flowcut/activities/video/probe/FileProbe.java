@@ -76,6 +76,7 @@ public record FileProbe(
             }
             FrameSize size = decoder.size();
             size.check(file);
+            LengthLimit.ofThisProcess().check(file, decoder.container().declaredFrames(), entry.size());
             // A conversion shows here, not hours later, when a pixel format is beyond FFmpeg's scaler.
             try (DecodedFrame first = DecodedFrame.of(decoder);
                     FrameConverter converter = new FrameConverter()) {
