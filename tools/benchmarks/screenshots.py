@@ -1,6 +1,7 @@
 """Takes the screenshots of the documents in Chromium: the report, the review and MLflow."""
 
 import io
+import math
 import os
 import shutil
 import signal
@@ -13,8 +14,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from PIL import Image
+from PIL import Image, ImageDraw
 from selenium import webdriver
+from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.support.wait import WebDriverWait
 
@@ -79,9 +81,81 @@ def review(runs: Runs) -> Iterator[str]:
         page.get(process.stdout.readline().strip())
         page.find_element(By.CSS_SELECTOR, ".tile img")
         yield save(page, runs.out / "images/review.jpg")
-        page.find_element(By.ID, "to-editor").click()
-        page.find_element(By.XPATH, "//select[@id='videos']/option[contains(., 'breakdance')]").click()
-        yield save(page, runs.out / "images/review-player.jpg")
+
+
+def mouse_at(mouse: int, frame: int) -> tuple[float, float]:
+    """Each of two mice runs in loops of its own, and they brush against each other once."""
+    seconds = frame / 25
+    if mouse == 0:
+        return 240 + 150 * math.sin(0.9 * seconds + 3.6), 150 + 75 * math.sin(1.7 * seconds)
+    return 240 + 140 * math.cos(1.1 * seconds), 215 + 70 * math.sin(0.6 * seconds + 1)
+
+
+def draw_mice(folder: Path) -> None:
+    """Writes eight seconds of two mice in an arena that is 400 pixels wide."""
+    folder.mkdir(parents=True, exist_ok=True)
+    for frame in range(200):
+        image = Image.new("RGB", (480, 360), (96, 100, 106))
+        pen = ImageDraw.Draw(image)
+        pen.rectangle((40, 30, 440, 330), fill=(205, 200, 190))
+        for mouse in (0, 1):
+            (x, y), (next_x, next_y) = mouse_at(mouse, frame), mouse_at(mouse, frame + 1)
+            heading = math.atan2(next_y - y, next_x - x)
+            for along, radius in ((-7, 11), (2, 10), (12, 6)):
+                centre = (x + along * math.cos(heading), y + along * math.sin(heading))
+                pen.circle(centre, radius, fill=(60 + 25 * mouse, 50, 45))
+        image.save(folder / f"{frame:05}.png")
+
+
+def press(page: webdriver.Chrome, words: str) -> None:
+    page.find_element(By.XPATH, f"//button[starts-with(., '{words}') and not(@disabled)]").click()
+
+
+def drag(page: webdriver.Chrome, start: tuple[float, float], end: tuple[float, float], answer: str = "") -> None:
+    """Drags between two pixels of a frame of the mice, and types the answer to the page's question."""
+    canvas = page.find_element(By.CSS_SELECTOR, "#canvas:not(.loading)")
+    zoom = canvas.size["width"] / 480
+    actions = ActionChains(page)
+    actions.move_to_element_with_offset(canvas, round((start[0] - 240) * zoom), round((start[1] - 180) * zoom))
+    actions.click_and_hold().move_by_offset(round((end[0] - start[0]) * zoom), round((end[1] - start[1]) * zoom))
+    actions.release().perform()
+    if answer:
+        page.find_element(By.CSS_SELECTOR, ".question input")
+        ActionChains(page).send_keys(answer + "\n").perform()
+
+
+def tutorials(runs: Runs) -> Iterator[str]:
+    """Follows docs/animals.md and docs/review.md on a generated recording."""
+    with tempfile.TemporaryDirectory() as work:
+        mice, tracked, marked = (Path(work) / name for name in ("mice", "out/mice", "out/marked"))
+        draw_mice(mice)
+        flowcut("label", mice, "--count", "2", "--out", tracked, "-q")
+        with server(FLOWCUT, "review", tracked, "--serve") as process, browser(1280, 800) as page:
+            assert process.stdout is not None
+            page.get(process.stdout.readline().strip())
+            page.find_element(By.CSS_SELECTOR, ".tile img")
+            press(page, "Player")
+            page.find_element(By.CSS_SELECTOR, "#suspects .contact").click()
+            yield save(page, runs.out / "images/review-contacts.jpg")
+            press(page, "Measure")
+            press(page, "zoom")
+            for tool, start, end, answer in (
+                ("Scale", (40, 330), (440, 330), "40 cm"),
+                ("Zone", (140, 105), (340, 255), "centre"),
+                ("Line", (240, 30), (240, 330), "middle"),
+            ):
+                press(page, tool)
+                drag(page, start, end, answer)
+                page.find_element(By.XPATH, f"//div[@id='figures']/button[contains(., '{answer}')]")
+            yield save(page, runs.out / "images/review-measure.jpg")
+        with server(FLOWCUT, "review", mice, "--out", marked, "--serve") as process, browser(1280, 800) as page:
+            assert process.stdout is not None
+            page.get(process.stdout.readline().strip())
+            page.find_element(By.XPATH, "//output[starts-with(., 'frame 0 ')]")
+            for x, y in (mouse_at(0, 0), mouse_at(1, 0)):
+                drag(page, (x - 20, y - 20), (x + 20, y + 20))
+            page.find_element(By.XPATH, "//b[. = 'This frame has 2 objects.']")
+            yield save(page, runs.out / "images/review-marking.jpg")
 
 
 def listens(port: int) -> bool:

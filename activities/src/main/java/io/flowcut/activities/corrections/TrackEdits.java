@@ -180,6 +180,18 @@ public final class TrackEdits {
                 .map(seen -> seen.track().id());
     }
 
+    /**
+     * The track that may show a marked object already: of its mask and the new one, the smaller lies mostly in the other. A model's masks do not
+     * count, since they give way to a person's.
+     */
+    public Optional<Integer> overlapped(int frame, Rle drawn) {
+        return at(frame).stream()
+                .filter(seen -> !learned || isOwn(seen))
+                .filter(seen -> seen.pixels().liesMostlyIn(drawn) || drawn.liesMostlyIn(seen.pixels()))
+                .max(Comparator.comparingDouble(seen -> seen.pixels().iou(drawn)))
+                .map(seen -> seen.track().id());
+    }
+
     /** Adds a track, and returns its number. */
     public int add(Map<Integer, Rle> drawn) {
         NavigableMap<Integer, Rle> masks = visible(drawn);

@@ -1,31 +1,29 @@
 package io.flowcut.worker.cli;
 
+import java.util.stream.Stream;
+import io.flowcut.worker.run.ExportSource;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.corrections.EarlierScores;
-import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
-import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
 import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.formats.export.PolygonLoss;
 import io.flowcut.activities.formats.export.TableOptions;
 import io.flowcut.activities.objects.Outline;
-import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.error.FlowCutException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,6 +59,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  flowcut export out/mice --format table --out tables --scale 40cm/512",
+            "  flowcut export out/plate --format table --out tables --arena arena.yaml",
             "  flowcut export out/road --format table --out cars.csv --line gate=0,90,640,90",
             "  flowcut export out/clip --format cvat --out clip.zip",
             "  flowcut export out/all --format yolo --out yolo",
@@ -110,6 +109,12 @@ final class ExportCommand extends BaseCommand {
     private boolean complete;
 
     @Option(
+            names = "--arena",
+            paramLabel = "FILE",
+            description = "table: the scale, zones, lines and regions that you drew with flowcut review --serve. Default: the arena.yaml of the output folder, if it has one.")
+    private Optional<String> arena = Optional.empty();
+
+    @Option(
             names = "--scale",
             paramLabel = "LENGTH",
             description =
@@ -145,10 +150,11 @@ final class ExportCommand extends BaseCommand {
         require(
                 format == ExportFormat.table || table.equals(TableOptions.NONE),
                 "--scale, --frame-rate, --zone and --line are for --format table");
+        require(format == ExportFormat.table || arena.isEmpty(), "--arena is for --format table");
         Location source = place(given);
         Location target = place(out);
         // Exports without images between disks need no settings, and so do not fail on wrong ones.
-        boolean local = source.path().isPresent() && target.path().isPresent();
+        boolean local = Stream.concat(Stream.of(source, target), arena.map(ExportCommand::place).stream()).allMatch(one -> one.path().isPresent());
         try (WorkFolder work = new WorkFolder();
                 AnyFiles files = new AnyFiles((local ? StorageConfig.DEFAULT : config().storage()).options(""))) {
             if (target.path().isEmpty()) {
@@ -166,26 +172,24 @@ final class ExportCommand extends BaseCommand {
         return text.matches("(?is)s3:/.*") ? Location.of(text) : Location.of(Path.of(text));
     }
 
+    /** The file that the option names, or else the one that was drawn in a review of an output folder. */
+    private ArenaFile arenas(AnyFiles files, Location folder, boolean isOutput) {
+        if (arena.isPresent()) {
+            return ArenaFile.read(files, place(arena.get()));
+        }
+        Location own = folder.resolve(OutputNames.ARENA);
+        Optional<ArenaFile> drawn = isOutput ? ArenaFile.find(files, own) : Optional.empty();
+        drawn.ifPresent(any -> note("measuring with " + own));
+        return drawn.orElse(ArenaFile.EMPTY);
+    }
+
     private void export(Location source, Location target, TableOptions table, AnyFiles files, Path work)
             throws InterruptedException {
-        Location folder = source.path()
-                .map(path -> path.toAbsolutePath().normalize())
-                .map(path -> Location.of(Files.isDirectory(path) ? path : path.resolveSibling("")))
-                .orElse(source);
+        Location folder = ExportSource.folder(source);
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
-        Optional<LabelRun> run;
-        LabelledDataset whole;
-        if (source.path().isPresent()) {
-            Path path = source.path().get();
-            run = DatasetFinder.isLabels(path) ? folder.path().flatMap(LabelRun::in) : Optional.empty();
-            whole = DatasetFinder.open(path, split.name());
-        } else {
-            run = Optional.of(LabelRun.read(new LabelFiles(files), folder.uri()));
-            whole = DatasetFinder.openOutput(files, folder, work);
-        }
-        DatasetPart dataset = new DatasetPart(whole, run.map(LabelRun::byId).orElse(Map.of()));
-        Optional<EarlierScores> earlier = run.map(one -> new EarlierScores(files, folder, one));
-        earlier.ifPresent(dataset::scoreEarlierMasks);
+        ExportSource opened = ExportSource.open(files, source, split.name(), work);
+        DatasetPart dataset = opened.dataset();
+        Optional<LabelRun> run = opened.run();
         video.ifPresent(dataset::keepVideo);
         if (!classes) {
             dataset.dropClasses();
@@ -197,7 +201,8 @@ final class ExportCommand extends BaseCommand {
                 throw FlowCutException.badInput(source, waiting > 0 ? "no frame is complete yet" : unmarked);
             }
         }
-        Export export = new Export(dataset, files, target, every, table, reader -> {
+        TableOptions measured = format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
+        Export export = new Export(dataset, files, target, every, measured, reader -> {
             String store = run.isPresent() ? folder.toString() : work.toString();
             try (Storage storage = new Storage(Job.store(config().storage(), store))) {
                 return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
@@ -211,7 +216,7 @@ final class ExportCommand extends BaseCommand {
             printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
-        earlier.flatMap(scores -> scores.unknown().stream().findFirst())
+        opened.earlier().flatMap(scores -> scores.unknown().stream().findFirst())
                 .filter(name -> format == ExportFormat.table)
                 .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"
                         + " row is checked; label the video again"));

@@ -1,5 +1,9 @@
 package io.flowcut.worker.cli;
 
+import java.util.Arrays;
+import java.util.Optional;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -88,7 +92,9 @@ class LabelCommand extends BaseCommand {
                     "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
             loaded.training().checkSizes();
             LearningJob learning = new LearningJob(job.inputs(), job.name(), out);
-            return reporter(output).report(run(learning, loaded, out, temporal.services(environment()), output));
+            LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);
+            keepArena(loaded);
+            return reporter(output).report(learned);
         }
         if (preview) {
             // With a store and scratch of its own, since results that are reused would say nothing of the time.
@@ -99,9 +105,27 @@ class LabelCommand extends BaseCommand {
             }
         }
         LabelJob.Labelled labelled = run(job, loaded, out, temporal.services(environment()), output);
+        keepArena(loaded);
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
         return reporter(output).report(labelled, loaded.storage());
+    }
+
+    /** Gives the output a copy of the arena for its review and its tables, but not in place of what a person has drawn there. */
+    private void keepArena(FlowCutConfig settings) {
+        if (videos.arena.isEmpty()) {
+            return;
+        }
+        Location given = Location.of(videos.arena.get());
+        Location own = Location.of(out).resolve(OutputNames.ARENA);
+        try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
+            Optional<byte[]> earlier = files.read(own);
+            if (earlier.isEmpty()) {
+                files.copy(given, own);
+            } else if (!Arrays.equals(earlier.get(), files.read(given).orElse(null))) {
+                note(own + " differs from " + given + ", and is kept; export takes it unless you give --arena");
+            }
+        }
     }
 }

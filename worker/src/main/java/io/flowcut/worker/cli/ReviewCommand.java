@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import java.util.ArrayList;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "Correct tracks in the browser, or pick doubtful ones for CVAT.",
             "",
             "With --serve it prints the address of a page on which you accept, delete, name, join, split and"
-                    + " redraw tracks. Edits are saved at once, and are kept when the videos are labelled again. Ctrl-C ends"
+                    + " redraw tracks, and draw the scale and the zones to measure them by. Edits are saved at once, and are kept when the videos are labelled again. Ctrl-C ends"
                     + " it. With videos and --out it starts without tracks: mark a few objects, and press Learn.",
             "",
             "Without --serve it says which tracks are doubtful, in which frames and why, and writes a zip for each of their videos, as"
@@ -63,6 +64,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  flowcut review out/clip --serve",
             "  flowcut review videos/ --out out --serve",
+            "  flowcut review long.mp4 --out out --serve --start 1:30 --end 2:00",
             "  flowcut review out/clip --worst 5 --out review"
         })
 final class ReviewCommand extends BaseCommand {
@@ -107,6 +109,15 @@ final class ReviewCommand extends BaseCommand {
                     "With --serve: the output folder for the videos. Otherwise: folder for the zips; default: ${DEFAULT-VALUE}.")
     private String out = "review";
 
+    @Option(
+            names = "--start",
+            paramLabel = "TIME",
+            description = "With videos: review and label from here on: seconds (90), a time (1:30) or a frame number (2250f).")
+    private Optional<String> start = Optional.empty();
+
+    @Option(names = "--end", paramLabel = "TIME", description = "With videos: review and label up to here.")
+    private Optional<String> end = Optional.empty();
+
     @Mixin
     private ConfigOptions config;
 
@@ -122,6 +133,9 @@ final class ReviewCommand extends BaseCommand {
             require(summary.filter(Files::exists).isEmpty(), "--out has no meaning with --serve and an output folder");
         }
         require(videos || inputs.size() == 1, "one output folder is reviewed at a time; videos need --out and --serve");
+        require(
+                videos || (start.isEmpty() && end.isEmpty()),
+                "--start and --end are for videos, with --out and --serve; an output folder keeps the frames that were labelled");
         if (serve) {
             serve(videos ? out : inputs.get(0));
         } else {
@@ -134,10 +148,13 @@ final class ReviewCommand extends BaseCommand {
         Optional<PublicUrl> proxy = publicUrl.map(PublicUrl::parse);
         require(proxy.isEmpty() || port != 0, "--public-url needs the --port that the proxy forwards to");
         FlowCutConfig settings = config.load(environment());
-        Function<Map<String, Object>, FlowCutConfig> learning =
-                base -> config.load(environment(), base, List.of("prompts.learn=true", "prompts.path="));
+        List<String> toLearn = List.of("prompts.learn=true", "prompts.path=");
+        Function<Map<String, Object>, FlowCutConfig> learning = base -> config.load(environment(), base, toLearn);
         if (isGiven("--out")) {
-            openVideos(learning.apply(Map.of()));
+            List<String> assignments = new ArrayList<>(toLearn);
+            start.ifPresent(time -> assignments.add("footage.start=" + time));
+            end.ifPresent(time -> assignments.add("footage.end=" + time));
+            openVideos(config.load(environment(), assignments));
         }
         Optional<Estimate> estimate;
         try (ReviewServer server = ReviewServer.start(
@@ -175,7 +192,8 @@ final class ReviewCommand extends BaseCommand {
         JobOutput output = JobOutput.of(out);
         try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
             if (output.hasLabels(files)) {
-                note(out + " has labels already, so the review goes on with its videos");
+                note(out + " has labels already, so the review goes on with its videos"
+                        + (start.isEmpty() && end.isEmpty() ? "" : " and their frames; for other frames, name another --out"));
                 return;
             }
         }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
@@ -48,6 +49,12 @@ final class VideoOptions {
             description =
                     "Look only here: X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or a mask image (white = inside). Repeatable.")
     private List<String> region = new ArrayList<>();
+
+    @Option(
+            names = "--arena",
+            paramLabel = "FILE",
+            description = "Look only in the regions of this arena.yaml, which you draw with flowcut review --serve.")
+    Optional<String> arena = Optional.empty();
 
     @Option(
             names = "--ignore",
@@ -187,6 +194,13 @@ final class VideoOptions {
         fps.ifPresent(rate -> settings.add("footage.fps=" + rate));
         channel.ifPresent(number -> settings.add("footage.channel=" + number));
         slice.ifPresent(number -> settings.add("footage.slice=" + number));
+        if (arena.filter(file -> !FootageConfig.isArenaFile(file)).isPresent()) {
+            throw FlowCutException.config("--arena: " + arena.get() + " is no .yaml file; expected an arena.yaml");
+        }
+        if (arena.isPresent() && !region.isEmpty()) {
+            throw FlowCutException.config("--arena takes the place of --region; give one of them");
+        }
+        arena.ifPresent(file -> settings.add("footage.region=" + file));
         if (!region.isEmpty()) {
             settings.add("footage.region=" + String.join(";", region));
         }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Learner extends BackgroundTask implements Job.Listener {
     private static final Logger log = LoggerFactory.getLogger(Learner.class);
     private static final int SIGINT = 2;
-    private static final Status IDLE = new Status(State.IDLE, "", 0, 0);
+    private static final Status IDLE = Status.of(State.IDLE, "");
 
     private final Setup setup;
     private final String out;
@@ -42,8 +42,15 @@ public final class Learner extends BackgroundTask implements Job.Listener {
         FAILED
     }
 
-    /** @param total 0 while it is not known */
-    record Status(State state, String text, long done, long total) {}
+    /**
+     * @param total 0 while it is not known
+     * @param secondsLeft in the present stage; negative while that is not known
+     */
+    record Status(State state, String text, long done, long total, double secondsLeft) {
+        static Status of(State state, String text) {
+            return new Status(state, text, 0, 0, -1);
+        }
+    }
 
     /** @param requests is kept busy, so that less urgent work waits */
     Learner(Setup setup, String out, OpenLabels labels, Publisher publisher, IdleTimer requests) {
@@ -66,7 +73,7 @@ public final class Learner extends BackgroundTask implements Job.Listener {
     synchronized void begin() {
         if (!isRunning()) {
             stop = new StopSignal();
-            status = new Status(State.RUNNING, "Stage 1 of 3, collecting your labels…", 0, 0);
+            status = Status.of(State.RUNNING, "Stage 1 of 3, collecting your labels…");
         }
     }
 
@@ -80,7 +87,7 @@ public final class Learner extends BackgroundTask implements Job.Listener {
     }
 
     Status status() {
-        return isRunning() && isCancelled() ? new Status(State.RUNNING, "Cancelling…", 0, 0) : status;
+        return isRunning() && isCancelled() ? Status.of(State.RUNNING, "Cancelling…") : status;
     }
 
     private boolean isCancelled() {
@@ -103,14 +110,14 @@ public final class Learner extends BackgroundTask implements Job.Listener {
             return learned.map(one -> done(one.summary())).orElse(IDLE);
         } catch (RuntimeException | OutOfMemoryError e) {
             log.warn("learning failed: {}", cause(e), e);
-            return new Status(State.FAILED, "Learning failed: " + cause(e), 0, 0);
+            return Status.of(State.FAILED, "Learning failed: " + cause(e));
         }
     }
 
     private static Status done(RunSummary labels) {
         String videos = Markdown.count(labels.counts().videos(), "video");
         String tracks = Markdown.count(labels.counts().tracks(), "track");
-        return new Status(State.DONE, "The model has labelled " + videos + ", with " + tracks + ".", 0, 0);
+        return Status.of(State.DONE, "The model has labelled " + videos + ", with " + tracks + ".");
     }
 
     @Override
@@ -119,7 +126,7 @@ public final class Learner extends BackgroundTask implements Job.Listener {
         if (training || job.stage().equals("predict")) {
             String counts = job.total() > 0 ? ": " + job.done() + " of " + job.total() + " " + job.unit() : "…";
             String stage = training ? "Stage 2 of 3, training the model" : "Stage 3 of 3, labelling the videos";
-            status = new Status(State.RUNNING, stage + counts, job.done(), job.total());
+            status = new Status(State.RUNNING, stage + counts, job.done(), job.total(), job.etaSeconds());
         }
     }
 

@@ -122,6 +122,11 @@ final class OpenLabels {
         return loaded.start;
     }
 
+    /** Rises with every edit, and whenever the folder is read again. */
+    synchronized long version() {
+        return version;
+    }
+
     /** Those of the present reading; to be used under this object's monitor. */
     synchronized Stamps stamps() {
         return loaded.stamps;

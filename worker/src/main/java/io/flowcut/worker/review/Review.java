@@ -1,5 +1,6 @@
 package io.flowcut.worker.review;
 
+import io.flowcut.activities.corrections.TrackEdits;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
@@ -45,6 +46,7 @@ final class Review implements AutoCloseable {
     private final Propagations propagations;
     private final Sampler sampler;
     private final Learner learner;
+    private final Measurements measurements;
 
     record Since(long since) {}
 
@@ -70,6 +72,8 @@ final class Review implements AutoCloseable {
     /** @param start false cancels */
     record Learn(boolean start) {}
 
+    record Wanted(Measurements.Table table) {}
+
     record Nothing() {}
 
     record Sampled(Optional<Sampler.Shown> sample) {}
@@ -88,8 +92,12 @@ final class Review implements AutoCloseable {
             double minSimilarity,
             long step) {}
 
-    /** @param runs the mask as the player takes it; empty where there is none */
-    record Mask(String id, int[] runs, boolean rough) {}
+    /**
+     * @param runs the mask as the player takes it; empty where there is none
+     * @param overlaps the track that may show this object already, or 0
+     * @param replaces whether marking the object in this frame alone replaces a track's mask, and so adds no second object
+     */
+    record Mask(String id, int[] runs, boolean rough, int overlaps, boolean replaces) {}
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
     Review(FlowCutConfig config, String out, Storage storage, Learner.Setup learning) {
@@ -105,6 +113,7 @@ final class Review implements AutoCloseable {
         sampler = new Sampler(labels, publisher);
         propagations = new Propagations(labels, publisher, sessions, clicking, requests);
         learner = new Learner(learning, out, labels, publisher, requests);
+        measurements = new Measurements(labels, publisher);
         reader = new BackgroundTask("tracks", "the tracks cannot be read") {
             @Override
             void work() {
@@ -148,7 +157,7 @@ final class Review implements AutoCloseable {
                 json.writeStartObject();
                 json.writeStringField("revision", video.revision());
                 json.writePOJOField("complete", video.checked().complete());
-                json.writePOJOField("suspects", video.suspects());
+                json.writePOJOField("suspects", Checklist.of(video, labels.storage.artifacts()));
                 video.section().writeFacts(json);
                 json.writeEndObject();
             }
@@ -197,8 +206,15 @@ final class Review implements AutoCloseable {
     Mask mask(Ask request) {
         OpenVideo video = labels.video(request.prompt().video());
         return clicking.during(() -> urgently(() -> clicks.mask(video, request.prompt(), request.quick())))
-                .map(answer -> new Mask(answer.id(), video.section().runs(answer.mask()), answer.rough()))
-                .orElse(new Mask("", new int[0], /* rough= */ false));
+                .map(answer -> shown(video, answer))
+                .orElse(new Mask("", new int[0], /* rough= */ false, 0, /* replaces= */ false));
+    }
+
+    private static Mask shown(OpenVideo video, ClickTool.Answer answer) {
+        TrackEdits edits = video.edits();
+        Optional<Integer> again = edits.markedAgain(answer.frame(), answer.mask());
+        int overlaps = again.or(() -> edits.overlapped(answer.frame(), answer.mask())).orElse(0);
+        return new Mask(answer.id(), video.section().runs(answer.mask()), answer.rough(), overlaps, again.isPresent());
     }
 
     Queued propagate(Marked.Request request) {
@@ -235,6 +251,26 @@ final class Review implements AutoCloseable {
 
     Sampled judge(Sampler.Verdict verdict) {
         return new Sampled(Optional.of(urgently(() -> sampler.judge(verdict))));
+    }
+
+    Measurements.Drawn arena(Video request) {
+        return measurements.drawn(request.video());
+    }
+
+    Measurements.Drawn saveArena(Measurements.Change change) {
+        return measurements.save(change);
+    }
+
+    List<Trail> trails(Video request) {
+        return Trail.of(labels.video(request.video()));
+    }
+
+    Measurements.Summary measure(Video request) {
+        return requests.during(() -> measurements.summary(request.video()));
+    }
+
+    Download download(Wanted request) {
+        return requests.during(() -> measurements.download(request.table()));
     }
 
     long unfinished() {

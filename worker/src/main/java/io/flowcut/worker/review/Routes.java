@@ -55,7 +55,15 @@ final class Routes extends Handler.Abstract {
     private final Guard guard;
     private final Map<String, Function<Request, Object>> routes = new HashMap<>();
 
-    private record Reply(int status, String type, byte[] body) {
+    private interface Body {
+        void send(Response response, Callback sent);
+    }
+
+    private record Reply(int status, String type, Body body) {
+        Reply(int status, String type, byte[] bytes) {
+            this(status, type, (response, sent) -> response.write(true, ByteBuffer.wrap(bytes), sent));
+        }
+
         static Reply text(int status, String text) {
             return new Reply(status, TEXT, text.getBytes(StandardCharsets.UTF_8));
         }
@@ -68,6 +76,11 @@ final class Routes extends Handler.Abstract {
         route("GET api/frame", Review.Frame.class, review::frame);
         route("GET api/thumbnail", Review.Tile.class, review::thumbnail);
         route("GET api/sample", Review.Nothing.class, review::sample);
+        route("GET api/arena", Review.Video.class, review::arena);
+        route("GET api/trails", Review.Video.class, review::trails);
+        route("GET api/measurements", Review.Video.class, review::measure);
+        route("GET api/table", Review.Wanted.class, review::download);
+        route("POST api/arena", Measurements.Change.class, review::saveArena);
         route("POST api/similar", Review.Examples.class, review::similar);
         route("POST api/edit", Review.Save.class, review::save);
         route("POST api/undo", Review.Undo.class, review::undo);
@@ -79,7 +92,7 @@ final class Routes extends Handler.Abstract {
         route("POST api/judge", Sampler.Verdict.class, review::judge);
     }
 
-    /** @param answer gives the bytes of a JPEG, {@link Content} that is JSON, or an object to be written as JSON */
+    /** @param answer gives the bytes of a JPEG, a {@link Download}, {@link Content} that is JSON, or an object to be written as JSON */
     private <T> void route(String address, Class<T> type, Function<T, Object> answer) {
         routes.put(address, request -> answer.apply(arguments(request, type)));
     }
@@ -101,7 +114,7 @@ final class Routes extends Handler.Abstract {
                 .put("X-Content-Type-Options", "nosniff")
                 .put("Cross-Origin-Resource-Policy", "same-origin")
                 .put("Referrer-Policy", "same-origin");
-        response.write(true, ByteBuffer.wrap(reply.body()), callback);
+        reply.body().send(response, callback);
         return true;
     }
 
@@ -140,6 +153,15 @@ final class Routes extends Handler.Abstract {
     private static Reply answer(Object answer) throws IOException {
         if (answer instanceof byte[] image) {
             return new Reply(HttpStatus.OK_200, JPEG, image);
+        }
+        if (answer instanceof Download table) {
+            return new Reply(
+                    HttpStatus.OK_200,
+                    "text/csv; charset=utf-8",
+                    (response, sent) -> org.eclipse.jetty.io.Content.copy(
+                            org.eclipse.jetty.io.Content.Source.from(table.file()),
+                            response,
+                            Callback.from(table.folder()::close, sent)));
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         if (answer instanceof Content content) {

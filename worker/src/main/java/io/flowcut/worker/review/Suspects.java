@@ -56,7 +56,7 @@ final class Suspects {
     private final List<Suspect> found = new ArrayList<>();
 
     /**
-     * @param kind {@code switch} or {@code missed}
+     * @param kind {@code switch} or {@code missed}; the {@link Checklist} adds {@code doubt} and {@code contact}
      * @param tracks those that an edit would be for
      * @param place where to look
      * @param weight from 0 to 1; likelier ones have more

@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.video.arena.ArenaRegions;
 import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactSink;
@@ -101,7 +102,9 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
         InputResolver resolver = new InputResolver(storage, config.footage());
         StepProgress counted = progress.counting("videos found", 0);
-        return new Inputs(resolver.resolve(inputs, known, counted::finished), resolver.prompts());
+        ArenaRegions regions = new ArenaRegions(storage, config.footage());
+        List<VideoSource> videos = resolver.resolve(inputs, known, counted::finished);
+        return new Inputs(videos.stream().map(regions::apply).toList(), resolver.prompts());
     }
 
     Found withPrompts(Inputs inputs, PipelineConfig config) {

@@ -135,6 +135,18 @@ export class Player {
    * @type {((corners: Point[]) => void) | undefined}
    */
   onBox;
+  /**
+   * Is asked when the mouse goes down. What it gives follows the drag, in place of moving the image.
+   * @type {((start: Point) => ((point: Point, released: boolean) => void) | undefined) | undefined}
+   */
+  onGrab;
+  /** @type {((point: Point) => void) | undefined} */
+  onHover;
+  /**
+   * Paints over the masks, with a pen that takes pixels of the video. It is told how many of these a pixel of the page is.
+   * @type {((pen: CanvasRenderingContext2D, dot: number) => void) | undefined}
+   */
+  onPaint;
   /** @type {Pointer[]} */
   pointers = [];
   /** Whether the wheel zooms without Ctrl, on a page that does not scroll. */
@@ -181,6 +193,7 @@ export class Player {
     for (const input of [this.#opacity, ...Object.values(this.#toggles)]) input.oninput = () => this.#paintSoon();
     find("#whole").onclick = () => this.focus();
     this.canvas.onpointerdown = (event) => this.#drag(event);
+    this.canvas.onmousemove = (event) => this.onHover?.(this.#zoom.toFrame(this.#onCanvas(event)));
     this.canvas.onwheel = (event) => {
       if (!this.wheelZooms && !event.ctrlKey) return;
       event.preventDefault();
@@ -224,6 +237,11 @@ export class Player {
   /** Whether the image of the present frame is there yet. Its masks may still be those before an edit. */
   get isCurrent() {
     return this.#shown?.video.id === this.#source?.video.id && this.#shown?.frame.index === this.frame;
+  }
+
+  /** The width of the whole frame at the present zoom, in pixels of the page. */
+  get shownWidth() {
+    return this.canvas.clientWidth * this.#zoom.scale;
   }
 
   get #isLoaded() {
@@ -271,7 +289,7 @@ export class Player {
     if (!this.#shown) return undefined;
     const { video, frame } = this.#shown;
     const [column, row] = [Math.floor(x * video.width), Math.floor(y * video.height)];
-    const reach = (REACH * video.width) / this.canvas.clientWidth / this.#zoom.scale;
+    const reach = (REACH * video.width) / this.shownWidth;
     return frame.masks
       .map(([track, runs]) => ({ track: video.tracks[track], ...measure(runs, video.width, column, row) }))
       .filter(({ distance }) => distance <= reach)
@@ -348,7 +366,9 @@ export class Player {
   #drag(down) {
     const { canvas } = this;
     const start = this.#zoom.toFrame(this.#onCanvas(down));
-    const boxing = this.onBox && down.button === 0 && !down.altKey;
+    const drawing = down.button === 0 && !down.altKey;
+    const boxing = drawing && this.onBox;
+    const follow = drawing ? this.onGrab?.(start) : undefined;
     let last = this.#onCanvas(down);
     let moved = false;
     canvas.setPointerCapture(down.pointerId);
@@ -357,6 +377,7 @@ export class Player {
       if (!moved) return;
       const now = this.#onCanvas(event);
       if (boxing) this.#dragged = [start, this.#zoom.toFrame(now)];
+      else if (follow) follow(this.#zoom.toFrame(now), false);
       else this.#zoom.pan({ x: now.x - last.x, y: now.y - last.y });
       last = now;
       this.#paintSoon();
@@ -368,7 +389,8 @@ export class Player {
       this.#paintSoon();
       if (event.type === "pointercancel") return;
       if (corners) this.onBox?.(corners);
-      else if (!moved && down.button !== 1) this.onClick(start, down);
+      else if (moved) follow?.(this.#zoom.toFrame(last), true);
+      else if (down.button !== 1) this.onClick(start, down);
     };
   }
 
@@ -453,7 +475,9 @@ export class Player {
     const width = Math.max(1, Math.round(canvas.clientWidth * density));
     const height = Math.max(1, Math.round((width * video.height) / video.width));
     if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
-    find("#frame").textContent = `${frame.name} (${frame.index + 1}/${video.totalFrames})`;
+    // Frames count from 0, as in the tables and for --start. A folder may give its frames other names.
+    const alias = Number(frame.name) === frame.index ? "" : ` (${frame.name})`;
+    find("#frame").textContent = `frame ${frame.index} of 0–${video.totalFrames - 1}${alias}`;
     find("#whole").textContent = `zoom ${zoom.scale.toFixed(1)}×`;
     const corner = this.#pixel({ x: 0, y: 0 });
     pen.drawImage(image, corner.x, corner.y, width * zoom.scale, height * zoom.scale);
@@ -482,6 +506,11 @@ export class Player {
     }
     if (draft) overlay.paint(draft.runs, { fill: DRAFT, opacity, outline: WHITE, line: line + 1 });
     overlay.drawTo(pen);
+    pen.save();
+    pen.translate(corner.x, corner.y);
+    pen.scale((width * zoom.scale) / video.sourceWidth, (height * zoom.scale) / video.sourceHeight);
+    this.onPaint?.(pen, video.sourceWidth / this.shownWidth);
+    pen.restore();
 
     const crowd = new Set(masks.map(({ track }) => track.named?.name)).size > 1 ? CROWD : CROWD_OF_ONE_CLASS;
     const objects = (this.#toggles.i.checked ? [...masks].reverse() : []).flatMap(({ track, runs, selected }) => {

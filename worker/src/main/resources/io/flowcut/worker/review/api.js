@@ -1,5 +1,5 @@
 // Requests to the server, and how their failures are shown. Addresses are relative, so that they have the page's token.
-import { find } from "../report/dom.js";
+import { element, find } from "../report/dom.js";
 
 /** The server refused a request, or is gone; the status is 0 then. */
 export class Refusal extends Error {
@@ -30,21 +30,35 @@ async function send(url, options) {
     throw new Refusal(0, "The server does not answer. Start flowcut review again, and open the new address.");
   });
   if (!response.ok) throw new Refusal(response.status, await response.text());
-  return response.json();
+  return response;
 }
 
 /**
  * @param {string} name
  * @param {Record<string, string | number>} query
  */
-export const get = (name, query) => send(address(name, query));
+export const get = async (name, query) => (await send(address(name, query))).json();
+
+/**
+ * Lets the browser save an answer.
+ * @param {string} name
+ * @param {Record<string, string | number>} query
+ * @param {string} file its name there
+ */
+export async function download(name, query, file) {
+  const href = URL.createObjectURL(await (await send(address(name, query))).blob());
+  Object.assign(element("a"), { href, download: file }).click();
+  URL.revokeObjectURL(href);
+}
 
 /**
  * @param {string} name
  * @param {object} body
  */
-export const post = (name, body) =>
-  send(`api/${name}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
+export async function post(name, body) {
+  const headers = { "Content-Type": "application/json" };
+  return (await send(`api/${name}`, { method: "POST", headers, body: JSON.stringify(body) })).json();
+}
 
 let toastTimer = 0;
 

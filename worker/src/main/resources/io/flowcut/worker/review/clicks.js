@@ -234,7 +234,6 @@ export class ClickTool {
   #show() {
     const work = this.#work;
     const player = this.#player;
-    find("#track-tools").hidden = this.isActive;
     find("#click-tools").hidden = !this.isActive;
     find("#editor").classList.toggle("clicking", this.isActive);
     find("#editor").classList.toggle("thinking", Boolean(work?.asking && !isEmpty(work.prompt)));

@@ -9,6 +9,12 @@ const KEY_NAMES = { Escape: "Esc", Backspace: "⌫", ShiftEnter: "⇧Enter" };
 const keyName = (key) =>
   KEY_NAMES[key] ?? (/^[A-Z]$/.test(key) ? `⇧${key}` : key.length === 1 ? key.toUpperCase() : key);
 
+/** @param {number} seconds */
+export const duration = (seconds) => (seconds < 90 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`);
+
+/** @param {{first: number, end: number}} range whose frames count from 0, as they do in tables */
+export const framesText = ({ first, end }) => (end - first === 1 ? `frame ${first}` : `frames ${first} to ${end - 1}`);
+
 /** @returns {[string, string][]} each video with how far its review is */
 export const videoOptions = () => [...store.videos.values()].map((video) => [video.id, progressOf(video)]);
 

@@ -1,20 +1,24 @@
 // One video in the player, with the edits that need frames, and the places to look at first.
-import { clamp, element, find } from "../report/dom.js";
+import { clamp, counted, find } from "../report/dom.js";
 import { Player } from "../report/player.js";
 import { get, report, tell } from "./api.js";
+import { Checklist } from "./checklist.js";
 import { ClickTool } from "./clicks.js";
-import { button, caption, setOptions, videoOptions } from "./controls.js";
+import { button, caption, framesText, setOptions, videoOptions } from "./controls.js";
 import { Marking } from "./marking.js";
+import { Measuring } from "./measuring.js";
+import { choose } from "./questions.js";
 import { Sample } from "./sample.js";
 import { isOpen, keyOf, store } from "./store.js";
 
 /** @import { Frame, Frames, Track, Video } from "../report/player.js" */
 
-/** @import { Place, Point } from "../report/zoom.js" */
+/** @import { Point } from "../report/zoom.js" */
+/** @import { Suspect } from "./checklist.js" */
 /** @import { Card, Job } from "./store.js" */
 
 /**
- * @typedef {{kind: string, frame: number, tracks: number[], place: Place, why: string, missing: {first: number, end: number} | null}} Suspect as Suspects.java has it
+ * @typedef {"gallery" | "player" | "marking" | "measuring" | "sample"} Mode what the page shows
  * @typedef {Video & {revision: string, suspects: Suspect[]}} OpenVideo
  */
 
@@ -25,7 +29,15 @@ export class Editor {
   #player = new Player(find("#player"));
   #videos = find("#videos", HTMLSelectElement);
   #clicks = new ClickTool(this.#player, () => this.#changed());
-  #marking = new Marking(this.#player, () => this.#changed());
+  #marking = new Marking(
+    this.#player,
+    () => this.#changed(),
+    async (video, frame) => (video === this.video ? this.#player.goTo(frame) : this.open(video, frame)),
+  );
+  #measuring = new Measuring(this.#player);
+  #checklist = new Checklist((suspect) => this.#visit(suspect));
+  /** @type {Mode} */
+  #mode = "gallery";
   #sample = new Sample(
     this.#player,
     (video, frame, selected) => this.#open(video, frame, selected),
@@ -38,13 +50,6 @@ export class Editor {
    * @type {Map<number, number>}
    */
   #epochs = new Map();
-  /** @type {Suspect | undefined} */
-  #suspect;
-  /**
-   * The suspects that the person has looked at.
-   * @type {Set<string>}
-   */
-  #visited = new Set();
   /** Counts the requests for a video; only the latest one is shown. */
   #request = 0;
   #buttons;
@@ -58,12 +63,13 @@ export class Editor {
       split: button("#split", () => this.#split()),
       cut: button("#cut", () => this.#cut()),
       swap: button("#swap", () => this.#swap()),
-      complete: button("#complete", () => this.#complete(this.#toComplete())),
-      all: button("#frame-complete", () => this.#complete(this.#toComplete(this.#thisFrame))),
+      complete: button("#complete", () => this.#completeMany()),
+      all: ["#frame-complete", "#only-frame-complete"].map((id) =>
+        button(id, () => this.#complete(this.#toComplete(this.#thisFrame))),
+      ),
       mend: button("#mend", () => this.#clicks.begin(this.#videos.value, "MEND", this.targets()[0])),
       take: button("#take", () => this.#clicks.begin(this.#videos.value, "TAKE", this.targets()[0])),
       focus: button("#focus", () => player.focusSelected()),
-      suspect: button("#next-suspect", () => this.#nextSuspect()),
     };
     button("#add", () => this.#clicks.begin(this.#videos.value, "ADD"));
     button("#from", () => this.#mark({ first: player.frame }));
@@ -85,13 +91,14 @@ export class Editor {
     store.addEventListener("status", () => {
       setOptions(this.#videos, videoOptions());
       this.#pointOut();
+      this.#showSteps();
     });
   }
 
   /** The selected tracks, in the order in which they were selected. */
   targets() {
     const video = this.#video?.id ?? "";
-    return this.#clicks.isActive || this.#sample.isActive
+    return this.isClicking || this.#measuring.isOn
       ? []
       : [...this.#player.selected].flatMap((id) => store.tracks.get(keyOf(video, id)) ?? []);
   }
@@ -106,20 +113,40 @@ export class Editor {
   }
 
   get #isMarking() {
-    return this.#marking.isOn && !this.isClicking && !find("#editor").hidden;
+    return this.#mode === "marking" && !this.isClicking;
+  }
+
+  get arena() {
+    return this.#measuring.arena;
+  }
+
+  get mode() {
+    return this.#mode;
+  }
+
+  set mode(mode) {
+    if (mode !== "sample") this.#sample.end();
+    if (mode !== this.#mode) this.leave();
+    // While a track is selected, N and the clicks would be for that, and only its path would be shown.
+    if (mode !== this.#mode && (mode === "marking" || mode === "measuring")) this.#player.selected.clear();
+    this.#mode = mode;
+    find("#editor").dataset.mode = mode;
+    if (this.video && (mode === "marking" || mode === "player")) this.#clicks.warmUp(this.video);
+    this.#changed();
+    this.#follow();
   }
 
   /** What a reload comes back to. */
   get place() {
     const { frame, range, selected } = this.#player;
-    return { video: this.video ?? "", frame, range, selected: [...selected], marking: this.#marking.isOn };
+    return { video: this.video ?? "", frame, range, selected: [...selected], mode: this.#mode };
   }
 
   /** @param {{video: string} & Partial<Editor["place"]>} place */
-  async resume({ video, frame, range, selected, marking = false }) {
+  async resume({ video, frame, range, selected }) {
     if (!(await this.open(video, frame, selected))) return;
     this.#player.range = range;
-    this.#marking.turn(marking);
+    this.#changed();
   }
 
   /** @returns {boolean} whether Undo was the player's */
@@ -149,7 +176,7 @@ export class Editor {
    */
   async open(id, frame = 0, selected = []) {
     const opened = await this.#open(id, frame, selected);
-    if (opened) this.#clicks.warmUp(id);
+    if (opened && this.#mode !== "measuring") this.#clicks.warmUp(id);
     return opened;
   }
 
@@ -163,7 +190,7 @@ export class Editor {
     this.#videos.value = id;
     return this.#load(id, () => {
       this.#player.selected = new Set(selected);
-      this.#player.range = this.#suspect = undefined;
+      this.#player.range = this.#checklist.current = undefined;
       return frame;
     });
   }
@@ -174,7 +201,7 @@ export class Editor {
    */
   async openTrack({ video, frame, id, checked }) {
     if (!(await this.open(video, frame, [id]))) return;
-    const suspect = this.#video?.suspects.find((one) => one.tracks.includes(id));
+    const suspect = this.#video?.suspects.find((one) => one.kind !== "contact" && one.tracks.includes(id));
     if (suspect && !checked) this.#visit(suspect, [id]);
     else this.#player.focusSelected();
   }
@@ -187,10 +214,6 @@ export class Editor {
   openSample() {
     this.leave();
     return this.#sample.begin();
-  }
-
-  leaveSample() {
-    this.#sample.end();
   }
 
   /**
@@ -237,11 +260,11 @@ export class Editor {
     const player = this.#player;
     const tracks = this.#video?.tracks ?? [];
     if (event.ctrlKey || event.metaKey) return false;
+    if (event.key === "Escape" && this.#measuring.isOn) return this.#measuring.drawing.cancel();
     if (event.key === "Escape" && player.range) {
       player.range = undefined;
       this.#changed();
-    } else if (event.key === "Escape" && this.#isMarking) this.#marking.turn(false);
-    else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && tracks.length && !this.isClicking) {
+    } else if ((event.key === "ArrowUp" || event.key === "ArrowDown") && tracks.length && !this.isClicking) {
       const last = [...player.selected].at(-1);
       const at = tracks.findIndex((track) => track.id === last) + (event.key === "ArrowUp" ? -1 : 1);
       const track = tracks[clamp(at, 0, tracks.length - 1)];
@@ -280,7 +303,7 @@ export class Editor {
       const ids = new Set(video.tracks.map((track) => track.id));
       this.#player.selected = new Set([...this.#player.selected].filter((one) => ids.has(one)));
       this.#player.show(video, framesOf(video), frame);
-      this.#listSuspects();
+      this.#listSuspects(video);
       this.#changed();
       return true;
     } catch (error) {
@@ -289,35 +312,15 @@ export class Editor {
     }
   }
 
-  /** @param {Suspect} suspect */
-  #nameOf({ kind, frame, tracks }) {
-    return `${this.video} ${kind} ${frame} ${tracks}`;
+  get #suspect() {
+    return this.#checklist.current;
   }
 
-  #listSuspects() {
-    const suspects = this.#video?.suspects ?? [];
-    const present = this.#suspect && this.#nameOf(this.#suspect);
-    const marked = this.#player.range === this.#suspect?.missing;
-    this.#suspect = suspects.find((one) => this.#nameOf(one) === present);
-    if (marked && present) this.#player.range = this.#suspect?.missing ?? undefined;
-    const rows = suspects.map((suspect) => {
-      const row = element("button", suspect.why, suspect.kind);
-      row.title = `${suspect.why}, in frame ${suspect.frame + 1}`;
-      row.classList.toggle("visited", this.#visited.has(this.#nameOf(suspect)));
-      row.ariaPressed = String(suspect === this.#suspect);
-      row.onclick = () => this.#visit(suspect);
-      return row;
-    });
-    find("#suspects").replaceChildren(...(rows.length ? rows : [element("p", "Nothing stands out.", "hint")]));
-    rows.find((row) => row.ariaPressed === "true")?.scrollIntoView({ block: "nearest" });
-    const left = rows.filter((row) => !row.classList.contains("visited")).length;
-    this.#buttons.suspect.disabled = !left;
-    caption(this.#buttons.suspect, left ? `Next of ${left}` : "Next");
-  }
-
-  #nextSuspect() {
-    const next = this.#video?.suspects.find((one) => !this.#visited.has(this.#nameOf(one)));
-    if (next) this.#visit(next);
+  /** @param {OpenVideo} video */
+  #listSuspects({ id, suspects }) {
+    const marked = this.#suspect && this.#player.range === this.#suspect.missing;
+    this.#checklist.show(id, suspects);
+    if (marked) this.#player.range = this.#suspect?.missing ?? undefined;
   }
 
   /**
@@ -326,15 +329,13 @@ export class Editor {
    */
   #visit(suspect, selected = suspect.tracks) {
     const player = this.#player;
-    this.#suspect = suspect;
-    this.#visited.add(this.#nameOf(suspect));
+    this.#checklist.mark(suspect);
     player.pause();
     player.selected = new Set(selected);
     // Mending then fills the frames without a mask, and leaves the others alone.
     player.range = suspect.missing ?? undefined;
     player.goTo(suspect.frame);
     player.focus(suspect.place);
-    this.#listSuspects();
     this.#changed();
   }
 
@@ -342,12 +343,14 @@ export class Editor {
   #pointOut() {
     const { missed, frame, isActive } = this.#sample;
     const queued = (store.state?.queue ?? []).filter((job) => job.video === this.video && isOpen(job));
+    // A doubt is about the whole frame.
+    const pointed = this.#mode === "player" && !this.#clicks.isActive && this.#suspect?.kind !== "doubt";
     const pointers = isActive
       ? missed.map((point, i) => ({ frame, place: { ...point, width: 0, height: 0 }, text: `missed ${i + 1}` }))
       : [
           ...[...this.#marking.waiting].filter(({ video }) => video === this.video),
           ...queued.map(({ frame, place }) => ({ frame, place, text: "in the queue" })),
-          ...(this.#suspect && !this.#clicks.isActive ? [{ ...this.#suspect, text: this.#suspect.why }] : []),
+          ...(this.#suspect && pointed ? [{ ...this.#suspect, text: this.#suspect.why }] : []),
         ];
     if (JSON.stringify(pointers) === JSON.stringify(this.#player.pointers)) return;
     this.#player.pointers = pointers;
@@ -360,6 +363,7 @@ export class Editor {
    */
   #point({ x, y }, other) {
     if (this.#sample.isActive) this.#sample.click({ x, y });
+    else if (this.#measuring.isOn) this.#measuring.drawing.click({ x, y });
     else if (this.#clicks.isActive) this.#clicks.click({ x, y, on: !other });
     else if (this.isAdding && !other && !this.#player.trackAt(x, y))
       void this.#marking.add(this.#videos.value, [{ x, y }]);
@@ -402,7 +406,7 @@ export class Editor {
     void store.edit(
       { kind: "swap", frame },
       tracks,
-      `Swapped tracks ${tracks[0].id} and ${tracks[1].id} from frame ${frame + 1} on`,
+      `Swapped tracks ${tracks[0].id} and ${tracks[1].id} from frame ${frame} on`,
     );
   }
 
@@ -427,12 +431,37 @@ export class Editor {
     const { complete, all } = this.#buttons;
     const { own, already } = this.#toComplete();
     caption(complete, `Mark the ${own ? "range" : "video"} as ${already ? "in" : ""}complete`);
-    all.ariaPressed = String(Boolean(this.#toComplete(this.#thisFrame).already));
+    for (const one of all) one.ariaPressed = String(Boolean(this.#toComplete(this.#thisFrame).already));
+    this.#showSteps();
+  }
+
+  #showSteps() {
+    if (this.#mode !== "marking") return;
+    const { frame } = this.#player;
+    const objects = this.#video?.tracks.filter(({ seen }) => seen.some(([at]) => at === frame)).length ?? 0;
+    this.#marking.showSteps(objects, Boolean(this.#toComplete(this.#thisFrame).already));
+  }
+
+  /** Frames without any mask were more likely never looked at than empty, so the person is asked. */
+  async #completeMany() {
+    const frames = this.#toComplete();
+    if (!this.#video) return;
+    const seen = new Set(this.#video.tracks.flatMap((track) => track.seen.map(([frame]) => frame)));
+    const all = indicesOf(this.#video.footage.labelled).filter((frame) => frames.first <= frame && frame < frames.end);
+    const empty = all.filter((frame) => !seen.has(frame)).length;
+    if (frames.already || !empty || all.length === 1) return this.#complete(frames);
+    const choice = await choose(
+      `Is there nothing to find in ${counted(empty, "frame")}?`,
+      `${empty} of these ${all.length} frames ${empty === 1 ? "has" : "have"} no mask. Once they are complete, training and exports take all that is in them for background.`,
+      { "": "Cancel", one: "Mark this frame only", all: `Mark all ${all.length} frames` },
+    );
+    if (choice)
+      await this.#complete(choice === "all" ? frames : { ...this.#toComplete(this.#thisFrame), already: false });
   }
 
   /** @param {{first: number, end: number, own?: object, already?: boolean}} frames */
   async #complete({ first, end, own, already }) {
-    const what = !own ? this.video : end - first === 1 ? `frame ${end}` : `frames ${first + 1} to ${end}`;
+    const what = own ? framesText({ first, end }) : this.video;
     const text = `Marked ${what} as ${already ? "in" : ""}complete`;
     const video = this.video ?? "";
     if (await store.edit({ kind: "complete", first, end, complete: !already }, [], text, video)) {
@@ -446,7 +475,7 @@ export class Editor {
     const { range } = this.#player;
     const [track] = this.targets();
     if (!range) return;
-    const text = `Cut frames ${range.first + 1} to ${range.end} off track ${track.id}`;
+    const text = `Cut ${framesText(range)} off track ${track.id}`;
     if (await store.edit({ kind: "cut", ...range }, [track], text)) this.#player.range = undefined;
     this.#changed();
   }
@@ -467,8 +496,9 @@ export class Editor {
     if (!this.#clicks.isActive) {
       this.#player.onBox = this.#isMarking ? (box) => this.#marking.add(this.#videos.value, box) : undefined;
     }
+    void this.#measuring.show(this.#mode === "measuring" ? this.#video : undefined);
     this.#pointOut();
-    find("#range").textContent = range ? `frames ${range.first + 1} to ${range.end}` : "";
+    find("#range").textContent = range ? framesText(range) : "";
     this.#player.redraw();
     this.#onSelect();
   }

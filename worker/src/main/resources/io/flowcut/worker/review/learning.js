@@ -1,7 +1,7 @@
 // The button "Learn", how far its job is, and the frames in which the model is least sure.
 import { counted, find } from "../report/dom.js";
 import { tell } from "./api.js";
-import { button, caption } from "./controls.js";
+import { button, caption, duration } from "./controls.js";
 import { store } from "./store.js";
 
 export class Learning {
@@ -53,7 +53,7 @@ export class Learning {
 
   #show() {
     if (!store.state) return;
-    const { state, text, done, total } = store.state.learning;
+    const { state, text, done, total, secondsLeft } = store.state.learning;
     const { learn, cancel, close, offer, next } = this.#buttons;
     const running = state === "RUNNING";
     if (running) {
@@ -62,6 +62,7 @@ export class Learning {
     }
     const left = store.state.changes.unread ? 0 : this.#unsure().length;
     Object.assign(find("#learning"), { hidden: state === "IDLE" || state === this.#closed, className: `bar ${state}` });
+    find("#learn-left").textContent = secondsLeft > 0 ? `about ${duration(secondsLeft)} left in this stage` : "";
     Object.assign(find("#learn-text"), { textContent: text, title: text });
     const bar = find("#learn-progress", HTMLProgressElement);
     if (total) bar.value = done / total;
@@ -69,9 +70,8 @@ export class Learning {
     bar.hidden = cancel.hidden = !running;
     learn.disabled = close.hidden = running;
     offer.hidden = state !== "DONE" || !left;
-    next.hidden = ![...store.videos.values()].some((video) => video.unsure.length);
     next.disabled = !left || running;
-    if (next.value !== String(left)) caption(next, `Least sure frame${left ? ` of ${left}` : ""}`);
+    if (next.value !== String(left)) caption(next, `Least sure frame${left ? `, ${left} left` : ""}`);
     next.value = String(left);
   }
 }

@@ -1,4 +1,4 @@
-// The review page: the two views, and the actions and keys that they share.
+// The review page: its views, and the actions and keys that they share.
 import { counted, element, find } from "../report/dom.js";
 import { tell } from "./api.js";
 import { button, caption, press } from "./controls.js";
@@ -9,6 +9,7 @@ import { Offer, askName } from "./naming.js";
 import { Queue } from "./queue.js";
 import { isDone, outcome, store } from "./store.js";
 
+/** @import { Mode } from "./editor.js" */
 /** @import { Action, Card, Job } from "./store.js" */
 
 const gallery = new Gallery(showSelection, openTrack);
@@ -18,12 +19,12 @@ const offer = new Offer(name);
 let view = gallery;
 
 const queue = new Queue((job) => {
-  show(editor);
+  show("player");
   void editor.openJob(job);
 });
 new Learning((video, frame) => {
-  show(editor);
-  void editor.resume({ video, frame, marking: true });
+  show("marking");
+  void editor.open(video, frame);
 });
 const help = find("#help", HTMLDialogElement);
 
@@ -54,8 +55,8 @@ const rename = button("#rename", async () => {
   if (given && (tracks.length || !editor.preset(given))) await name(tracks, given);
 });
 const join = button("#join", () => edit({ kind: "join" }, view.targets(), "Joined"));
-const undo = button("#undo", () => editor.takeBack() || (offer.close(), store.undo()));
-const redo = button("#redo", () => store.redo());
+const undo = button("#undo", () => editor.takeBack() || (offer.close(), edits().undo()));
+const redo = button("#redo", () => edits().redo());
 button("#show-help", () => help.showModal());
 button("#close-help", () => help.close());
 button("#next-unchecked", () => {
@@ -67,24 +68,29 @@ button("#next-video", () => {
   const after = videos.findIndex((video) => video.id === editor.video) + 1;
   const next = [...videos.slice(after), ...videos.slice(0, after)].find((video) => !isDone(video));
   if (!next) return tell("All videos are complete.");
-  show(editor);
   void editor.open(next.id);
 });
 button("#to-sample", () => {
-  show(editor, true);
+  show("sample");
   void editor.openSample();
 });
-button("#to-gallery", () => show(gallery));
-button("#to-editor", () => {
-  if (view === editor) return show(editor);
-  const [track] = gallery.targets();
-  const video = gallery.video || editor.video || [...store.videos.keys()][0];
-  if (track) openTrack(track);
-  else if (video) {
-    show(editor);
-    void editor.open(video);
-  }
-});
+button("#to-gallery", () => show("gallery"));
+button("#to-player", () =>
+  view === gallery && gallery.targets().length ? openTrack(gallery.targets()[0]) : enter("player"),
+);
+button("#to-marking", () => enter("marking"));
+button("#to-measuring", () => enter("measuring"));
+
+/** What Undo and Redo are for. */
+const edits = () => (editor.mode === "measuring" ? editor.arena : store);
+
+/** @param {Mode} mode shows the video that was shown last, or the one that the gallery is filtered by */
+function enter(mode) {
+  const video = (view === gallery && gallery.video) || editor.video || [...store.videos.keys()][0];
+  if (!video) return;
+  show(mode);
+  if (video !== editor.video) void editor.open(video);
+}
 
 /**
  * @param {Action} action
@@ -108,24 +114,18 @@ async function name(tracks, given) {
 
 /** @param {Card} track */
 function openTrack(track) {
-  show(editor);
+  show("player");
   void editor.openTrack(track);
 }
 
-/**
- * @param {Gallery | Editor} wanted
- * @param {boolean} sample whether the player shows the random sample
- */
-function show(wanted, sample = false) {
-  view = wanted;
-  if (!sample) editor.leaveSample();
-  if (view === gallery) editor.leave();
+/** @param {Mode} mode */
+function show(mode) {
+  view = mode === "gallery" ? gallery : editor;
   find("#gallery").hidden = find("#gallery-tools").hidden = view !== gallery;
   find("#editor").hidden = view !== editor;
-  find("#to-gallery").ariaPressed = String(view === gallery);
-  find("#to-editor").ariaPressed = String(view === editor && !sample);
-  find("#to-sample").ariaPressed = String(sample);
-  find("footer").hidden = sample;
+  editor.mode = mode;
+  for (const tab of find("nav").children) tab.ariaPressed = String(tab.id === `to-${mode}`);
+  find("footer").hidden = mode === "sample" || mode === "measuring";
   find(view === editor ? "aside" : "#gallery").append(queue.root);
   showSelection();
 }
@@ -134,8 +134,8 @@ function showSelection() {
   const tracks = view.targets();
   for (const one of needTracks) one.disabled = !tracks.length;
   for (const chip of [rename, ...quick]) chip.disabled = !tracks.length && !editor.isAdding;
-  undo.disabled = !store.done.length && !store.saving && !editor.isClicking;
-  redo.disabled = (!store.undone.length && !store.saving) || editor.isClicking;
+  undo.disabled = !edits().done.length && !store.saving && !editor.isClicking;
+  redo.disabled = (!edits().undone.length && !store.saving) || editor.isClicking;
   join.disabled = tracks.length < 2 || tracks.some((track) => track.video !== tracks[0].video);
   find("#selection").textContent =
     tracks.length === 1 ? `Track ${tracks[0].id}` : `${counted(tracks.length, "track")} selected`;
@@ -171,7 +171,10 @@ function showStatus() {
 /** @param {KeyboardEvent} event */
 function obey(event) {
   if (help.open && event.key === "?") return (help.close(), true);
-  if (document.querySelector("dialog[open]") || event.altKey || event.target instanceof HTMLSelectElement) return false;
+  if (document.querySelector("dialog[open]") || event.target instanceof HTMLSelectElement) return false;
+  // Many keyboards have [ and ] only with Option or AltGr. With other keys, Alt belongs to the browser.
+  if (event.altKey || event.getModifierState("AltGraph"))
+    return !event.metaKey && /^[[\]]$/.test(event.key) && press(event.key);
   // A button that was reached by Tab keeps the keys that press it.
   if (event.target instanceof HTMLButtonElement && (event.key === " " || event.key === "Enter")) return false;
   if (event.ctrlKey || event.metaKey) {
@@ -181,7 +184,7 @@ function obey(event) {
   const letter = event.shiftKey ? event.key.toUpperCase() : event.key.toLowerCase();
   const key = event.key === "Delete" ? "d" : event.key.length === 1 ? letter : event.key;
   if ((event.shiftKey && press(`Shift${key}`)) || press(key) || view.key(event)) return true;
-  if (key === "Escape") show(gallery);
+  if (key === "Escape") show(editor.mode === "marking" ? "player" : "gallery");
   return key === "Escape";
 }
 
@@ -207,16 +210,17 @@ store.addEventListener("saved", (event) => {
 addEventListener("pagehide", () =>
   sessionStorage.setItem(location.pathname, view === editor ? JSON.stringify(editor.place) : ""),
 );
-show(gallery);
+show("gallery");
 void begin();
 
-/** Comes back to the place before a reload. Videos without tracks begin in the player, where objects are marked. */
+/** Comes back to the place before a reload. Videos without tracks begin where objects are marked. */
 async function begin() {
   await store.watch();
   const before = sessionStorage.getItem(location.pathname);
   if (!before) while (store.state?.changes.unread && !store.tracks.size) await new Promise((go) => setTimeout(go, 100));
   const [video] = store.videos.keys();
   if (!before && (store.tracks.size || !video)) return;
-  show(editor);
-  await editor.resume(before ? JSON.parse(before) : { video, marking: true });
+  const place = before ? JSON.parse(before) : { video, mode: "marking" };
+  show(place.mode === "sample" ? "player" : place.mode);
+  await editor.resume(place);
 }

@@ -1,5 +1,6 @@
 // The objects that wait for propagation, and the last ones that were saved.
 import { element, find } from "../report/dom.js";
+import { duration } from "./controls.js";
 import { isOpen, outcome, store, taskOf } from "./store.js";
 
 /** @import { Job } from "./store.js" */
@@ -86,7 +87,6 @@ export class Queue {
     if (this.#pace.id !== id || done < 3) this.#pace = { id, time, done };
     const frames = done - this.#pace.done;
     const seconds = ((time - this.#pace.time) / 1000 / frames) * (total - done);
-    const left = seconds < 90 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`;
-    return `${done}/${total}` + (frames > 2 ? `, up to ${left}` : "");
+    return `${done}/${total}` + (frames > 2 ? `, up to ${duration(seconds)}` : "");
   }
 }

@@ -141,7 +141,6 @@ export class Sample {
     const part = this.#shown?.[this.#part];
     const frames = this.#part === "frames";
     find("#sample-tools").hidden = !this.isActive;
-    find("#editor").classList.toggle("sampling", this.isActive);
     find("#judge-track").hidden = frames || !part?.item;
     find("#judge-frame").hidden = !frames || !part?.item;
     find("#sample-end").hidden = !part || Boolean(part.item);

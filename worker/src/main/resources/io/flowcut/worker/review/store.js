@@ -46,14 +46,14 @@ import { Refusal, get, post, report, tell } from "./api.js";
  * @property {string} name
  * @property {{version: number, whole: boolean, videos: Cards[], unread: number, classes: string[], keys: string[], compared: string}} changes
  * @property {Job[]} queue
- * @property {{state: "IDLE" | "RUNNING" | "DONE" | "FAILED", text: string, done: number, total: number}} learning
+ * @property {{state: "IDLE" | "RUNNING" | "DONE" | "FAILED", text: string, done: number, total: number, secondsLeft: number}} learning
  * @property {boolean} pending
  * @property {string[]} problems
  * @property {number} minSimilarity
  * @property {number} step
  *
  * @typedef {{kind: string} & Record<string, string | number | boolean>} Action as Edit.java has it
- * @typedef {{step: number, text: string, videos: string[]}} Step
+ * @typedef {{step: number, text: string, videos: string[], round: number}} Step
  */
 
 /**
@@ -124,6 +124,8 @@ class Store extends EventTarget {
    */
   #marked = new Set();
   #epochs = 0;
+  /** Counts the rounds of learning that have ended since the page was opened. */
+  #round = 0;
 
   /** Asks for changes now and then, for as long as the page is open. */
   async watch() {
@@ -150,7 +152,7 @@ class Store extends EventTarget {
    * @returns {Promise<boolean>} whether it was saved
    */
   edit(action, tracks, text, video) {
-    return this.#save(async () => {
+    return this.save(async () => {
       const videos = [...new Set([...(video ? [video] : []), ...tracks.map((track) => track.video)])];
       const send = () => {
         const targets = videos.map((id) => ({
@@ -174,7 +176,7 @@ class Store extends EventTarget {
       });
       this.undone = [];
       this.#take(state, videos);
-      this.done.push({ step: state.step, text, videos });
+      this.done.push({ step: state.step, text, videos, round: this.#round });
       tell(text);
     });
   }
@@ -191,17 +193,18 @@ class Store extends EventTarget {
 
   /**
    * Puts an object into the queue of propagations, or reports why not. Later edits wait for that, since the server has to know of it.
-   * @param {() => Promise<Pick<Job, "video" | "kind" | "track">>} request as Marked.java has it, once SAM has drawn its mask
+   * @param {() => Promise<Pick<Job, "video" | "kind" | "track"> | undefined>} request as Marked.java has it, once SAM has drawn its mask; nothing if the person discards that
    * @param {Card} [track] the one that it mends or takes from, as the person saw it
    */
   mark(request, track) {
-    return this.#save(async () => {
+    return this.save(async () => {
       const object = await request();
+      if (!object) return;
       if (track) this.#present(track);
       const { step } = await post("propagate", object);
       this.#marked.add(step);
       this.undone = [];
-      this.done.push({ step, text: taskOf(object), videos: [object.video] });
+      this.done.push({ step, text: taskOf(object), videos: [object.video], round: this.#round });
       await this.#poll();
     });
   }
@@ -212,7 +215,7 @@ class Store extends EventTarget {
    * @param {boolean} keep whether its masks so far are saved
    */
   stop({ id, video, step }, keep) {
-    return this.#save(async () => {
+    return this.save(async () => {
       await this.#poll();
       const waited = this.waitingIn(video).some((job) => job.id === id);
       const complete = this.videos.get(video)?.complete ?? 0;
@@ -227,18 +230,18 @@ class Store extends EventTarget {
 
   /** @param {boolean} start whether learning starts, once all earlier edits are saved, or is cancelled */
   learn(start) {
-    return this.#save(async () => {
+    return this.save(async () => {
       await post("learn", { start });
       await this.#poll();
     });
   }
 
   undo() {
-    return this.#save(() => this.#revert(this.done, this.undone, "Undone"));
+    return this.save(() => this.#revert(this.done, this.undone, "Undone"));
   }
 
   redo() {
-    return this.#save(() => this.#revert(this.undone, this.done, "Done again"));
+    return this.save(() => this.#revert(this.undone, this.done, "Done again"));
   }
 
   /**
@@ -251,9 +254,13 @@ class Store extends EventTarget {
     if (!last) return;
     /** @type {State} */
     const state = await post("undo", { step: last.step, since: this.#version }).catch((error) => {
-      // Somebody else's edit came after it, so it can never be undone.
-      if (error.status === 409) from.pop();
-      throw error;
+      if (error.status !== 409) throw error;
+      // Somebody else's edit or a model's tracks came after it, so it can never be undone.
+      from.pop();
+      if (last.round === this.#round && this.state?.learning.state !== "RUNNING") throw error;
+      throw new Error(
+        `“${last.text}” cannot be undone, because the model has labelled the videos since. Correct the track, and learn again.`,
+      );
     });
     from.pop();
     to.push({ ...last, step: state.step });
@@ -263,8 +270,12 @@ class Store extends EventTarget {
     tell(`${word}: ${last.text}`);
   }
 
-  /** @param {() => Promise<void>} work */
-  async #save(work) {
+  /**
+   * Does something in its turn, and reports its failure.
+   * @param {() => Promise<void>} work
+   * @returns {Promise<boolean>} whether it succeeded
+   */
+  async save(work) {
     this.saving++;
     this.dispatchEvent(new Event("status"));
     try {
@@ -316,6 +327,7 @@ class Store extends EventTarget {
     const propagated = [...saved, ...(this.state?.queue.filter((job) => job.state !== "SAVED") ?? [])].map(
       (job) => job.video,
     );
+    if (this.state?.learning.state === "RUNNING" && state.learning.state === "DONE") this.#round++;
     this.state = state;
     if (whole) this.#stale = new Set(this.videos.keys());
     let changed = false;

@@ -1,5 +1,7 @@
 package io.flowcut.worker.review;
 
+import java.util.Map;
+import java.nio.file.Path;
 import io.flowcut.activities.objects.Rle;
 import java.io.File;
 import java.net.URI;
@@ -93,6 +95,21 @@ final class Browser implements AutoCloseable {
     void click(String selector) throws Exception {
         await(selector, "");
         driver.findElement(By.cssSelector(selector)).click();
+    }
+
+    /** Clicks the button or option whose text begins with some words, once it is shown and enabled. */
+    void press(String words) throws Exception {
+        String find = """
+                const shown = (e) => (e.closest('select') ?? e).checkVisibility() && !e.disabled;
+                return [...(document.querySelector('dialog[open]') ?? document).querySelectorAll('button, option')]
+                  .find((e) => shown(e) && e.textContent.startsWith(arguments[0]))""";
+        Reviewed.await("a control called " + words, () -> run(find, words) != null);
+        ((WebElement) run(find, words)).click();
+    }
+
+    void downloadTo(Path folder) {
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
     }
 
     void choose(String list, String value) {

@@ -58,18 +58,21 @@ class LearningPageTest {
                 Browser browser = new Browser()) {
             Reviewed review = new Reviewed(ReviewBesideRunsTest.address(server));
             browser.open(review.address);
-            browser.await("#frame", "(1/");
-            browser.type("l");
+            browser.await("#frame", "frame 0 ");
+            Manual manual = new Manual("learning.md", browser);
+            manual.press("Mark and learn");
+            manual.press("Learn");
             browser.await("#learning.FAILED", "has no corrections");
 
-            browser.type("n", "nut", Keys.ENTER);
+            manual.press("Give new objects a class");
+            browser.type("nut", Keys.ENTER);
             markFrame(browser, review, FIRST, 0);
             List<Mask> drawn = Labels.read(annotations);
             browser.type("l", Keys.ARROW_RIGHT);
             browser.await("#learning.RUNNING", "Stage");
             browser.reload();
             awaitRound(browser, review);
-            browser.await("#frame", "(2/");
+            browser.await("#frame", "frame 1 ");
             List<Mask> first = Labels.read(annotations);
             assertThat(first).containsAll(drawn);
             assertThat(first)
@@ -80,7 +83,7 @@ class LearningPageTest {
                     .contains(1, 2);
 
             // Each video has its turn.
-            browser.type("e");
+            manual.press("Least sure frame");
             if (!SECOND.equals(browser.run("return videos.value"))) {
                 browser.type("e");
             }
@@ -96,11 +99,14 @@ class LearningPageTest {
                     "the unsure frame",
                     () -> !browser.texts("#canvas:not(.loading)").isEmpty()
                             && browser.texts(".track").stream().noneMatch(row -> row.contains("✓")));
-            browser.await("#frame", "(" + (unsure + 1) + "/");
+            browser.await("#frame", "frame " + unsure + " ");
             markFrame(browser, review, SECOND, unsure);
             browser.type("l");
             browser.await("#learning.RUNNING", "Stage");
+            browser.await("#learn-left", "left in this stage");
             awaitRound(browser, review);
+            browser.type("z");
+            browser.await("#toast", "the model has labelled the videos since");
 
             assertThat(score(first)).isGreaterThan(0.4);
             assertThat(score(Labels.read(annotations))).isGreaterThan(score(first) + 0.1);
@@ -131,7 +137,7 @@ class LearningPageTest {
             }
         }
         objects.forEach(object -> browser.box(object.pixels()));
-        browser.typeWithShift("k");
+        new Manual("learning.md", browser).press("That is all in this frame");
         browser.await("#frame-complete[aria-pressed=true]", "");
         review.awaitLabels();
     }

@@ -92,9 +92,9 @@ class ReviewPageTest {
     private static void play(String video, int track) throws Exception {
         browser.click(tile(video, track));
         browser.type(Keys.ENTER);
-        browser.await("#frame", "/6)");
+        browser.await("#frame", "of 0–5");
         browser.typeWithShift(Keys.ARROW_LEFT);
-        browser.await("#frame", "(1/6)");
+        browser.await("#frame", "frame 0 of 0–5");
     }
 
     @Test
@@ -209,7 +209,7 @@ class ReviewPageTest {
             browser.type(Keys.ARROW_LEFT, "[", "x");
             browser.await(".track", "2 frames");
             browser.type(Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
-            browser.await("#frame", "(5/6)");
+            browser.await("#frame", "frame 4 of 0–5");
             browser.type("0");
             browser.await("#whole", "1.0×");
             double[] place = middle(mask(3, 4));
@@ -220,9 +220,9 @@ class ReviewPageTest {
             assertThat(seen(1)).isEqualTo("xx.xxx");
         }
         browser.open(out.resolve("report.html").toUri());
-        browser.await("#frame", "(1/6)");
+        browser.await("#frame", "frame 0 of 0–5");
         browser.type(Keys.ARROW_RIGHT);
-        browser.await("#frame", "(2/6)");
+        browser.await("#frame", "frame 1 of 0–5");
         assertThat(browser.texts(".track").get(0)).contains("5 frames ✓");
         browser.await("#paths-hint", "A dot ends each path");
         browser.awaitCount("#paths g", 2);
@@ -239,10 +239,17 @@ class ReviewPageTest {
         browser.open(doubted.resolve("report.html").toUri());
         browser.await("#doubts", "In the only track, the size of the mask often jumps");
         browser.click(".doubtful:last-child button");
-        browser.await("#frame", "(12/24)");
+        browser.await("#frame", "frame 11 of 0–23");
         assertThat(browser.run("return videos.selectedIndex")).isEqualTo(1L);
 
         try (Reviewed review = new Reviewed(doubted.toString())) {
+            browser.open(review.address);
+            browser.click(tile("a", 1));
+            Manual manual = new Manual("review.md", browser);
+            manual.press("Player");
+            manual.press("Doubts");
+            browser.click("#next-suspect");
+            browser.await("#suspects [aria-pressed=true]", "the size of the mask often jumps");
             review.edit(new Edit.Accept(), "a", 1);
             review.awaitLabels();
             assertThat(Labels.json(doubted.resolve("run.json")).get("doubts").findValuesAsText("videoId"))
@@ -310,7 +317,7 @@ class ReviewPageTest {
         try (Reviewed review = open()) {
             play(FIRST, 1);
             browser.type(Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, "+", "+");
-            browser.await("#frame", "(4/6)");
+            browser.await("#frame", "frame 3 of 0–5");
             browser.dragInFrame(0.1, 0.1, 0.95, 0.95);
             assertThat(browser.texts("#selection"))
                     .as("moving the image is no click")
@@ -373,7 +380,7 @@ class ReviewPageTest {
         try (Reviewed review = open("classes.minSimilarity=-1")) {
             play(FIRST, 1);
             browser.type("0", Keys.ARROW_RIGHT, "[", Keys.ARROW_RIGHT);
-            browser.await("#frame", "(3/6)");
+            browser.await("#frame", "frame 2 of 0–5");
             double x = (top[0] % both.width() + 0.5) / both.width();
             int row = top[0] / both.width();
             browser.clickFrame(x, (row - 8.0) / both.height(), false);
@@ -382,8 +389,8 @@ class ReviewPageTest {
             browser.await("#selection", "Track ");
 
             browser.reload();
-            browser.await("#frame", "(3/6)");
-            browser.await("#range", "frames 2 to 6");
+            browser.await("#frame", "frame 2 of 0–5");
+            browser.await("#range", "frames 1 to 5");
             browser.await("#selection", "Track ");
 
             browser.type("n", "nut", Keys.ENTER);
@@ -404,7 +411,7 @@ class ReviewPageTest {
             browser.await("#selection", "0 tracks");
             browser.type("b", "n", "nut", Keys.ENTER);
             browser.typeWithShift(Keys.ARROW_RIGHT);
-            browser.await("#frame", "(6/6)");
+            browser.await("#frame", "frame 5 of 0–5");
             browser.box(objects.get(0));
             browser.box(objects.get(1));
             browser.box(objects.get(0));
@@ -418,6 +425,110 @@ class ReviewPageTest {
                 .allMatch(mask -> mask.name().equals("nut") && mask.isNear(5, objects.get(mask.track() - 1), 0.7));
         assertThat(Labels.json(out.resolve("run.json")).at("/videos/0/complete"))
                 .hasToString("[{\"first\":5,\"end\":6}]");
+    }
+
+    @Test
+    void slipsInMarkingAreAskedAbout() throws Exception {
+        Rle hexagon = mask(2, 0);
+        Manual manual = new Manual("learning.md", browser);
+        try (Reviewed review = open(Reviewed.sam(withSam))) {
+            manual.press("Mark and learn");
+            browser.await("#frame", "frame 0 of");
+            String video = String.valueOf(browser.run("return videos.value"));
+            assertThat(video).isEqualTo(FIRST);
+            browser.type("b", "k");
+            browser.clickFrame(0.02, 0.03, false);
+            browser.await(".question", "Is this the background?");
+            manual.press("Discard it");
+            browser.box(hexagon);
+            browser.await(".question", "Is this track 2 again?");
+            manual.press("Replace the mask");
+            browser.await("#toast", "Mended track 2");
+            assertThat(review.video(FIRST).get("tracks")).hasSize(2);
+            assertThat(review.video(FIRST).get("complete")).isEmpty();
+        }
+    }
+
+    @Test
+    void framesWithoutAMaskAreMarkedAsCompleteOnlyAfterAQuestionAndOptionTypesABracket() throws Exception {
+        try (Reviewed review = open()) {
+            review.edit(new Edit.Cut(1, 6), FIRST, 1, 2);
+            browser.awaitCount(".tile.sure", 2);
+            play(FIRST, 1);
+            browser.type("k");
+            browser.await(".question", "5 of these 6 frames have no mask");
+            new Manual("review.md", browser).press("Mark this frame only");
+            browser.await("#toast", "Marked frame 0 as complete");
+            assertThat(review.video(FIRST).get("complete")).hasToString("[{\"first\":0,\"end\":1}]");
+
+            browser.type(Keys.ARROW_RIGHT);
+            // What a German keyboard of a Mac sends for Option-5.
+            browser.run("document.dispatchEvent(new KeyboardEvent('keydown', { key: '[', code: 'Digit5', altKey: true }))");
+            browser.await("#range", "frames 1 to 5");
+        }
+    }
+
+    @Test
+    void theTutorialLeadsFromContactsToTheTableOfTheCommand() throws Exception {
+        Manual manual = new Manual("animals.md", browser);
+        Path downloads = folder.resolve("downloads");
+        browser.downloadTo(downloads);
+        try (Reviewed review = open()) {
+            browser.click(tile(FIRST, 1));
+            manual.press("Player");
+            manual.press("Contacts");
+            browser.click("#next-suspect");
+            browser.await("#suspects [aria-pressed=true]", "tracks 1 and 2 touch in frames 0 to");
+            browser.await("#selection", "2 tracks selected");
+            browser.type("0");
+
+            manual.press("Measure");
+            browser.await("#figures", "Nothing is drawn yet");
+            manual.press("Scale");
+            browser.dragInFrame(0.1, 0.9, 0.9, 0.9);
+            answer("40 cm", "scale 40 cm");
+            manual.press("Zone");
+            browser.dragInFrame(0.25, 0.25, 0.75, 0.75);
+            answer("centre", "zone centre");
+            browser.dragInFrame(0.75, 0.75, 0.9, 0.8);
+            browser.await("#figures", "80,50,208,110");
+            manual.press("Undo");
+            browser.await("#figures", "80,50,160,100");
+            manual.press("Line");
+            browser.dragInFrame(0.5, 0.05, 0.5, 0.95);
+            answer("middle", "line middle");
+            browser.await("#measurements", "crossings_middle_left");
+
+            manual.press("This video");
+            manual.press("Zone");
+            manual.press("Polygon");
+            for (double[] corner : new double[][] {{0.1, 0.1}, {0.3, 0.1}, {0.1, 0.4}, {0.1, 0.1}}) {
+                browser.clickFrame(corner[0], corner[1], false);
+            }
+            answer("nest", "zone nest32,20,96,20,32,80");
+            manual.press("Region");
+            manual.press("Circle");
+            browser.dragInFrame(0.2, 0.25, 0.3, 0.25);
+            answer("well", "region well");
+            manual.press("Grid…");
+            browser.press("OK");
+            browser.clickFrame(0.8, 0.75, false);
+            browser.await("#figures", "region B3256,150,32");
+            browser.await("#measurements[aria-busy=false]", "region_name");
+            assertThat(browser.texts("#measurements th")).contains("distance (cm)", "time_in_nest (s)");
+            manual.press("tracks.csv");
+            Reviewed.await("the download", () -> Files.exists(downloads.resolve("tracks.csv")));
+        }
+        Reviewed.succeed("export", out.toString(), "--format=table", "--out=" + folder.resolve("tables"));
+        assertThat(downloads.resolve("tracks.csv")).hasSameBinaryContentAs(folder.resolve("tables/tracks.csv"));
+        assertThat(out.resolve("arena.yaml")).content().contains("centre: \"80,50,160,100\"", "name: " + FIRST);
+    }
+
+    /** Answers the question about a figure, and waits until that is saved. */
+    private static void answer(String text, String listed) throws Exception {
+        browser.await(".question", "");
+        browser.type(text, Keys.ENTER);
+        browser.await("#figures [aria-pressed=true]", listed);
     }
 
     /** SAM's answers wait for a call of {@code answer()}. */
@@ -536,7 +647,7 @@ window.fetch = async (url, options) => {
             browser.awaitCount(".tile", 3);
             play(FIRST, 1);
             browser.type("0", Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
-            browser.await("#frame", "(5/6)");
+            browser.await("#frame", "frame 4 of 0–5");
             browser.type("m");
             click(square, true);
             browser.type(Keys.ENTER);
@@ -565,7 +676,7 @@ window.fetch = async (url, options) => {
             browser.type(Keys.ENTER, "z");
 
             browser.type(Keys.ARROW_DOWN, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT, Keys.ARROW_RIGHT);
-            browser.await("#frame", "(5/6)");
+            browser.await("#frame", "frame 4 of 0–5");
             browser.type("m");
             clickOnceShown(middle(mask(1, 4)));
             browser.type(Keys.ENTER, "s", "k");

@@ -200,6 +200,15 @@ public record FootageConfig(
                 .toList();
     }
 
+    /** Those of the {@link #masks} that are files with the regions of an arena, and no images. */
+    public List<String> arenaFiles() {
+        return shapes(region).stream().filter(FootageConfig::isArenaFile).toList();
+    }
+
+    public static boolean isArenaFile(String shape) {
+        return shape.matches("(?is).*\\.ya?ml");
+    }
+
     /** Whether the user chose frames or pixels. */
     public boolean restricts() {
         return fps > 0 || !(start + end + region + ignore).isEmpty();

@@ -23,6 +23,9 @@ public final class OutputNames {
     /** What people corrected, a file for each video. */
     public static final String CHECKED = "checked";
 
+    /** The scale, zones, lines and regions that people drew. */
+    public static final String ARENA = "arena.yaml";
+
     /** What the model of a self-training added and dropped. */
     public static final String COMPARISON = "comparison.json";
 

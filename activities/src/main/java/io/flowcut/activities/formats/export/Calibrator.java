@@ -1,7 +1,7 @@
 package io.flowcut.activities.formats.export;
 
+import io.flowcut.activities.video.arena.Scale;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.formats.export.TableOptions.Scale;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.VideoIndex;
@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds the times and the scale of a video, and where they come from: an option, else the file, else an assumption. What the file says is in the
+ * Finds the times and the scale of a video, and where they come from: an option or the arena, else the file, else an assumption. What the file says is in the
  * artifacts of its labels. The video is read only where these are gone, or where the release that wrote them may have misread it.
  *
  * @param warn is told each assumption and doubt, without the name of the video
  */
-record Calibrator(DatasetImages images, TableOptions options, Consumer<String> warn) {
+record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Scale> scale, Consumer<String> warn) {
     private static final String FROM_OPTION = "option";
 
     /** The source of a scale where there is none. */
@@ -34,31 +34,31 @@ record Calibrator(DatasetImages images, TableOptions options, Consumer<String> w
 
     Calibration of(LabelledVideo video) {
         Stated stated = images.source(video).map(this::stated).orElse(new Stated(FrameClock.USUAL, 0));
-        FrameClock clock = options.frameRate().map(stated.clock()::at).orElse(stated.clock());
+        FrameClock clock = frameRate.map(stated.clock()::at).orElse(stated.clock());
         if (!clock.isKnown()) {
             warn.accept("the frames have no times, and count as 25 a second; --frame-rate gives the true rate");
         }
         clock.warnings().forEach(line -> warn.accept(line + "; --frame-rate gives a constant rate instead"));
         String ofTime = clock.isKnown() ? Footage.FROM_FILE : Footage.ASSUMED;
-        String timeSource = options.frameRate().isPresent() ? FROM_OPTION : ofTime;
+        String timeSource = frameRate.isPresent() ? FROM_OPTION : ofTime;
         double aspect = clock.pixelAspect();
-        if (options.scale().isEmpty() && stated.pixelSize() > 0) {
+        if (scale.isEmpty() && stated.pixelSize() > 0) {
             double size = stated.pixelSize();
             return new Calibration(clock, timeSource, size * aspect, size, "um", Footage.FROM_FILE);
         }
-        Scale scale = options.scale().orElse(Scale.PIXELS);
-        if (scale.equals(Scale.PIXELS)) {
-            return new Calibration(clock, timeSource, 1, 1, scale.unit(), IN_PIXELS);
+        if (scale.isEmpty() || scale.get().isPixels()) {
+            return new Calibration(clock, timeSource, 1, 1, "px", IN_PIXELS);
         }
-        if (aspect != 1 && !scale.saysDirection()) {
+        Scale given = scale.get();
+        if (aspect != 1 && !given.saysDirection()) {
             warn.accept(String.format(
                     Locale.ROOT,
                     "its pixels are %.3f times as wide as high, and --scale counts as measured %s; end it in :across or :down to say which",
                     aspect,
-                    scale.across() ? "across the image" : "down the image"));
+                    given.across() > 0 ? "across the image" : "down the image"));
         }
-        double down = scale.across() ? scale.length() / aspect : scale.length();
-        return new Calibration(clock, timeSource, down * aspect, down, scale.unit(), FROM_OPTION);
+        double down = given.pixelHeight(aspect);
+        return new Calibration(clock, timeSource, down * aspect, down, given.unit(), FROM_OPTION);
     }
 
     private Stated stated(SourceVideo source) {
@@ -95,24 +95,24 @@ record Calibrator(DatasetImages images, TableOptions options, Consumer<String> w
         Stated inSummary =
                 new Stated(interval > 0 ? FrameClock.USUAL.at(1 / interval) : FrameClock.USUAL, footage.pixelSize());
         // A scale needs the shape of the pixels.
-        if (options.frameRate().isPresent() && options.scale().isEmpty() && footage.pixelSize() == 0) {
+        if (frameRate.isPresent() && scale.isEmpty() && footage.pixelSize() == 0) {
             return inSummary;
         }
         try {
             return stated(images.labelled(source));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
-            if (options.frameRate().isEmpty() && interval == 0) {
+            if (frameRate.isEmpty() && interval == 0) {
                 throw new FlowCutException(
                         e.type(),
                         e.getMessage() + "; its times need the video, the labels' artifacts or --frame-rate",
                         e);
             }
-            if (options.frameRate().isEmpty()) {
+            if (frameRate.isEmpty()) {
                 warn.accept("without the video and the labels' artifacts, its frames count as evenly spaced;"
                         + " --frame-rate gives another rate");
             }
-            if (options.scale().isPresent() && footage.pixelSize() == 0) {
+            if (scale.isPresent() && footage.pixelSize() == 0) {
                 warn.accept("without the video and the labels' artifacts, --scale takes its pixels for square");
             }
             warnOfEarlierRelease(footage);
@@ -128,15 +128,15 @@ record Calibrator(DatasetImages images, TableOptions options, Consumer<String> w
     /** Whether an earlier release may have misread something that the options do not give. */
     private boolean mayBeMisread(VideoIndex index) {
         if (index instanceof VideoIndex.File file) {
-            return file.mayBeEarlierRawStream() && options.frameRate().isEmpty();
+            return file.mayBeEarlierRawStream() && frameRate.isEmpty();
         }
         return index instanceof VideoIndex.Stack
-                && (options.frameRate().isEmpty() || options.scale().isEmpty());
+                && (frameRate.isEmpty() || scale.isEmpty());
     }
 
     private void warnOfEarlierRelease(Footage footage) {
-        boolean used = (footage.frameInterval() > 0 && options.frameRate().isEmpty())
-                || (footage.pixelSize() > 0 && options.scale().isEmpty());
+        boolean used = (footage.frameInterval() > 0 && frameRate.isEmpty())
+                || (footage.pixelSize() > 0 && scale.isEmpty());
         if (used && footage.timeSource().isEmpty()) {
             warn.accept("its times and scale are as an earlier release read them, which may be wrong, and the stack"
                     + " cannot be read again; --frame-rate and --scale give the true ones");

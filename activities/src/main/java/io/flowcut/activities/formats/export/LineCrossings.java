@@ -1,7 +1,6 @@
 package io.flowcut.activities.formats.export;
 
-import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.formats.export.TableOptions.Figure;
+import java.util.Map;
 import java.awt.geom.Line2D;
 import java.awt.geom.Rectangle2D;
 import java.util.List;
@@ -29,18 +28,11 @@ final class LineCrossings {
      * @param sign turns the side that the first of them leads to into the positive one
      */
     record Line(List<String> directions, Line2D ends, double sign) {
-        /** @param first the video that decides whether the line is upright, since all videos share their columns */
-        static Line of(Figure figure, LabelledVideo video, LabelledVideo first) {
-            double[] n = figure.in(video);
-            Line2D ends = new Line2D.Double(n[0], n[1], n[2], n[3]);
-            if (ends.getP1().equals(ends.getP2()) || !ends.intersects(0, 0, video.width(), video.height())) {
-                throw figure.misses(video);
-            }
-            double[] m = figure.in(first);
-            String name = figure.name();
-            return Math.abs(m[3] - m[1]) >= Math.abs(m[2] - m[0])
-                    ? new Line(List.of(name + "_right", name + "_left"), ends, Math.signum(n[3] - n[1]))
-                    : new Line(List.of(name + "_down", name + "_up"), ends, Math.signum(n[0] - n[2]));
+        /** @param first the same line in the first video that has it, which decides whether it is upright: these videos share its columns */
+        static Line of(String name, Line2D ends, Line2D first) {
+            return Math.abs(first.getY2() - first.getY1()) >= Math.abs(first.getX2() - first.getX1())
+                    ? new Line(List.of(name + "_right", name + "_left"), ends, Math.signum(ends.getY2() - ends.getY1()))
+                    : new Line(List.of(name + "_down", name + "_up"), ends, Math.signum(ends.getX1() - ends.getX2()));
         }
     }
 
@@ -48,8 +40,9 @@ final class LineCrossings {
         this.line = line;
     }
 
-    int count(int direction) {
-        return counts[direction];
+    /** The crossings so far, by the name of their direction. */
+    Map<String, Integer> counts() {
+        return Map.of(line.directions().get(0), counts[0], line.directions().get(1), counts[1]);
     }
 
     /** Returns the name of the crossing that this position completes. */

@@ -1,5 +1,8 @@
 package io.flowcut.activities.formats.export;
 
+import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Optional;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.export.TableExport.MeasuredVideo;
 import io.flowcut.activities.objects.Ellipse;
@@ -16,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class MeasuredTrack {
     final MeasuredVideo video;
     final LabelledTrack track;
-    final List<ZoneVisits> visits;
-    final List<LineCrossings> crossings;
+    private final List<ZoneVisits> visits;
+    private final List<LineCrossings> crossings;
     final RegionVisits regions;
 
     /** Since the frame before; NaN after a gap, in which the object may have taken any way. */
@@ -77,6 +80,25 @@ final class MeasuredTrack {
 
     double area() {
         return now().mask().area() * video.across() * video.down();
+    }
+
+    /** Empty where the arena of this video has no such zone. */
+    Optional<ZoneVisits> visits(String name) {
+        return IntStream.range(0, visits.size())
+                .filter(i -> video.zones().get(i).name().equalsIgnoreCase(name))
+                .mapToObj(visits::get)
+                .findFirst();
+    }
+
+    /** Null where the arena of this video has no line that is crossed in such a direction. */
+    @Nullable
+    Integer crossings(String direction) {
+        return crossings.stream()
+                .flatMap(line -> line.counts().entrySet().stream())
+                .filter(count -> count.getKey().equalsIgnoreCase(direction))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
     }
 
     double score() {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** In which of the regions that were labelled one track lies, such as the wells of a plate. They count from 1, in the order of {@code --region}. */
+/** In which of the regions one track lies, such as the wells of a plate. They count from 1, in the order of the arena or of {@code --region}. */
 final class RegionVisits {
     private final List<Rle> regions;
     private final long[] frames;

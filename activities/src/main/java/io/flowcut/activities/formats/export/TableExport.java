@@ -1,5 +1,11 @@
 package io.flowcut.activities.formats.export;
 
+import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.awt.geom.Line2D;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.video.arena.Figure;
+import io.flowcut.activities.video.arena.Arena;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
@@ -42,6 +48,9 @@ final class TableExport {
     /** The videos that each warning is about. */
     private final ListMultimap<String, String> warned = LinkedListMultimap.create();
 
+    /** Each line as it lies in the first video that has it. */
+    private final Map<Figure, Line2D> firstLines = new HashMap<>();
+
     private final List<FileSystem.Draft> drafts = new ArrayList<>();
 
     /**
@@ -49,7 +58,8 @@ final class TableExport {
      *
      * @param cuts the frames that begin a shot
      * @param checked the ids of the tracks in which the masks with the score 1 are a person's
-     * @param regions none unless several were labelled
+     * @param regions those of the arena, or else those that were labelled if they are several
+     * @param regionNames those of the arena
      */
     record MeasuredVideo(
             String name,
@@ -59,7 +69,13 @@ final class TableExport {
             Set<Long> checked,
             List<Zone> zones,
             List<Line> lines,
-            List<Rle> regions) {
+            List<Rle> regions,
+            List<String> regionNames) {
+        @Nullable
+        String regionName(@Nullable Integer number) {
+            return number == null || regionNames.isEmpty() ? null : regionNames.get(number - 1);
+        }
+
         FrameClock clock() {
             return calibration.clock();
         }
@@ -90,21 +106,30 @@ final class TableExport {
 
     private long write(DatasetImages images) {
         // What does not fit a video is refused before any row is written.
+        List<String> zones = new ArrayList<>();
+        List<String> directions = new ArrayList<>();
+        boolean namedRegions = false;
         for (LabelledVideo video : dataset.videos()) {
-            zones(video);
-            lines(video);
+            Arena arena = arena(video, images);
+            zones(video, arena).forEach(zone -> addColumn(zones, zone.name()));
+            lines(video, arena).forEach(line -> line.directions().forEach(name -> addColumn(directions, name)));
+            namedRegions |= !arena.regions().isEmpty();
         }
         boolean ascii = isAscii();
-        boolean regions = dataset.videos().stream()
+        boolean regions = namedRegions || dataset.videos().stream()
                 .anyMatch(video -> !images.regions(video).orElse(List.of()).isEmpty());
         long objects = 0;
         try (Closer files = Closer.create()) {
-            try (Table<MeasuredTrack> positions = withSources(positions());
+            try (Table<MeasuredTrack> positions = withSources(positions(zones, directions));
                     Table<MeasuredTrack> tracks =
-                            withSources(tracks()).whole("checked_frames", row -> row.checkedFrames)) {
+                            withSources(tracks(zones, directions)).whole("checked_frames", row -> row.checkedFrames)) {
                 if (regions) {
                     positions.whole("region", row -> row.regions.now());
                     tracks.whole("region", row -> row.regions.usual());
+                }
+                if (namedRegions) {
+                    positions.text("region_name", row -> row.video.regionName(row.regions.now()));
+                    tracks.text("region_name", row -> row.video.regionName(row.regions.usual()));
                 }
                 open(positions, "positions", "", ascii, files);
                 open(tracks, "tracks", "-tracks", ascii, files);
@@ -161,31 +186,68 @@ final class TableExport {
                 && dataset.videos().stream().allMatch(video -> ascii.matchesAllOf(video.name()));
     }
 
-    private List<Zone> zones(LabelledVideo video) {
-        return options.zones().stream().map(zone -> Zone.of(zone, video)).toList();
+    /** Videos with arenas of their own share the columns of one name, whatever its case. */
+    private static void addColumn(List<String> columns, String name) {
+        if (columns.stream().noneMatch(name::equalsIgnoreCase)) {
+            columns.add(name);
+        }
     }
 
-    private List<Line> lines(LabelledVideo video) {
-        return options.lines().stream()
-                .map(line -> Line.of(line, video, dataset.videos().get(0)))
+    private static FrameSize size(LabelledVideo video) {
+        return new FrameSize(video.width(), video.height());
+    }
+
+    private Arena drawn(LabelledVideo video, DatasetImages images) {
+        return options.file()
+                .of(video.name(), images.source(video).map(SourceVideo::digest).orElse(""));
+    }
+
+    private Arena arena(LabelledVideo video, DatasetImages images) {
+        Arena drawn = drawn(video, images);
+        return (drawn.fits(size(video)) ? drawn : Arena.NONE).with(options.given());
+    }
+
+    private static List<Zone> zones(LabelledVideo video, Arena arena) {
+        return arena.zones().stream()
+                .map(zone -> new Zone(zone.name(), zone.area(video.name(), size(video))))
                 .toList();
+    }
+
+    private List<Line> lines(LabelledVideo video, Arena arena) {
+        List<Line> lines = new ArrayList<>();
+        for (Figure line : arena.lines()) {
+            Line2D ends = line.line(video.name(), size(video));
+            lines.add(Line.of(line.name(), ends, firstLines.computeIfAbsent(line, any -> ends)));
+        }
+        return lines;
     }
 
     private MeasuredVideo measured(LabelledVideo video, DatasetImages images) {
         Consumer<String> warn = warning -> warned.put(warning, video.name());
-        Optional<List<Rle>> regions = images.regions(video);
+        drawn(video, images)
+                .size()
+                .filter(size -> !size.equals(size(video)))
+                .ifPresent(size -> warn.accept("the arena was drawn on frames of " + size
+                        + " pixels, and does not apply to another size; draw one for this video"));
+        Arena arena = arena(video, images);
+        Optional<List<Rle>> regions = arena.regions().isEmpty()
+                ? images.regions(video)
+                : Optional.of(arena.regions().stream()
+                        .map(region -> region.mask(video.name(), size(video)))
+                        .toList());
         if (regions.isEmpty()) {
             warn.accept("the column region needs the labels' artifacts, which are gone; --zone names places too");
         }
         return new MeasuredVideo(
                 video.name(),
                 dataset.coverage(video).frames(),
-                new Calibrator(images, options, warn).of(video),
+                new Calibrator(images, options.frameRate(), arena.scale(), warn).of(video),
                 Set.copyOf(images.source(video).map(SourceVideo::shots).orElse(List.of())),
                 dataset.checked(video),
-                zones(video),
-                lines(video),
-                regions.orElse(List.of()));
+                zones(video, arena),
+                lines(video, arena),
+                regions.orElse(List.of()),
+                arena.regions().stream().map(Figure::name).toList());
     }
 
     private Table<MeasuredTrack> described(
@@ -204,7 +266,7 @@ final class TableExport {
                 .text("scale_source", row -> row.video.calibration().scaleSource());
     }
 
-    private Table<MeasuredTrack> positions() {
+    private Table<MeasuredTrack> positions(List<String> zones, List<String> directions) {
         Table<MeasuredTrack> table = new Table<MeasuredTrack>()
                 .text("video", row -> row.video.name())
                 .whole("frame", row -> row.now().frame())
@@ -222,13 +284,13 @@ final class TableExport {
                 .number("orientation", row -> row.now().shape().degrees())
                 .number("speed", row -> row.speed)
                 .text("unit", row -> row.video.unit());
-        if (!options.zones().isEmpty()) {
+        if (!zones.isEmpty()) {
             table.text("zone", row -> row.zone);
         }
-        return options.lines().isEmpty() ? table : table.text("crossing", row -> row.crossing);
+        return directions.isEmpty() ? table : table.text("crossing", row -> row.crossing);
     }
 
-    private Table<MeasuredTrack> tracks() {
+    private Table<MeasuredTrack> tracks(List<String> zones, List<String> directions) {
         Table<MeasuredTrack> table = described(
                         new Table<MeasuredTrack>().text("video", row -> row.video.name()),
                         row -> row.scores / row.frames,
@@ -247,20 +309,12 @@ final class TableExport {
                 .number("max_speed", row -> row.maxSpeed)
                 .number("mean_area", row -> row.areas / row.frames)
                 .text("unit", row -> row.video.unit());
-        for (int i = 0; i < options.zones().size(); i++) {
-            int zone = i;
-            String name = options.zones().get(i).name();
-            table.number("time_in_" + name, row -> row.visits.get(zone).seconds)
-                    .whole("entries_" + name, row -> row.visits.get(zone).entries)
-                    .number("first_in_" + name, row -> row.visits.get(zone).firstTime);
+        for (String zone : zones) {
+            table.number("time_in_" + zone, row -> row.visits(zone).map(in -> in.seconds).orElse(Double.NaN))
+                    .whole("entries_" + zone, row -> row.visits(zone).map(in -> in.entries).orElse(null))
+                    .number("first_in_" + zone, row -> row.visits(zone).map(in -> in.firstTime).orElse(Double.NaN));
         }
-        List<Line> lines = lines(dataset.videos().get(0));
-        for (int i = 0; i < 2 * lines.size(); i++) {
-            int line = i / 2;
-            int direction = i % 2;
-            String name = lines.get(line).directions().get(direction);
-            table.whole("crossings_" + name, row -> row.crossings.get(line).count(direction));
-        }
+        directions.forEach(direction -> table.whole("crossings_" + direction, row -> row.crossings(direction)));
         return table;
     }
 }
