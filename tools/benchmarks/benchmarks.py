@@ -190,6 +190,7 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     "overlays": overlays.draw,
     "report-page": screenshots.report,
     "review-page": screenshots.review,
+    "tutorial-pages": screenshots.tutorials,
     "mlflow-pages": screenshots.mlflow,
 }
 

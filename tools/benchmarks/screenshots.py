@@ -97,6 +97,9 @@ def draw_mice(folder: Path) -> None:
     for frame in range(200):
         image = Image.new("RGB", (480, 360), (96, 100, 106))
         pen = ImageDraw.Draw(image)
+        # A plain border would be cropped as bars.
+        for x in range(-360, 480, 24):
+            pen.line((x, 0, x + 360, 360), fill=(130, 134, 140), width=8)
         pen.rectangle((40, 30, 440, 330), fill=(205, 200, 190))
         for mouse in (0, 1):
             (x, y), (next_x, next_y) = mouse_at(mouse, frame), mouse_at(mouse, frame + 1)
@@ -112,7 +115,7 @@ def press(page: webdriver.Chrome, words: str) -> None:
 
 
 def drag(page: webdriver.Chrome, start: tuple[float, float], end: tuple[float, float], answer: str = "") -> None:
-    """Drags between two pixels of a frame of the mice, and types the answer to the page's question."""
+    """Drags between two pixels of a frame of the mice, or clicks on one, and types the answer to the page's question."""
     canvas = page.find_element(By.CSS_SELECTOR, "#canvas:not(.loading)")
     zoom = canvas.size["width"] / 480
     actions = ActionChains(page)
@@ -138,7 +141,6 @@ def tutorials(runs: Runs) -> Iterator[str]:
             page.find_element(By.CSS_SELECTOR, "#suspects .contact").click()
             yield save(page, runs.out / "images/review-contacts.jpg")
             press(page, "Measure")
-            press(page, "zoom")
             for tool, start, end, answer in (
                 ("Scale", (40, 330), (440, 330), "40 cm"),
                 ("Zone", (140, 105), (340, 255), "centre"),
@@ -152,8 +154,8 @@ def tutorials(runs: Runs) -> Iterator[str]:
             assert process.stdout is not None
             page.get(process.stdout.readline().strip())
             page.find_element(By.XPATH, "//output[starts-with(., 'frame 0 ')]")
-            for x, y in (mouse_at(0, 0), mouse_at(1, 0)):
-                drag(page, (x - 20, y - 20), (x + 20, y + 20))
+            for mouse in (0, 1):
+                drag(page, mouse_at(mouse, 0), mouse_at(mouse, 0))
             page.find_element(By.XPATH, "//b[. = 'This frame has 2 objects.']")
             yield save(page, runs.out / "images/review-marking.jpg")
 

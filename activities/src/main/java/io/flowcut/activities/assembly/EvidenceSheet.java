@@ -70,7 +70,7 @@ final class EvidenceSheet {
                 read(sample, storage)
                         .ifPresent(image -> sheet.add(
                                 around(sample.mask(), kind, image),
-                                kind.name().toLowerCase(Locale.ROOT) + ", frame " + (sample.frame() + 1)));
+                                kind.name().toLowerCase(Locale.ROOT) + ", frame " + sample.frame()));
             }
             sheet.endRow();
         });

@@ -1,11 +1,8 @@
 package io.flowcut.worker.cli;
 
-import java.util.stream.Stream;
-import io.flowcut.worker.run.ExportSource;
-import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
@@ -16,8 +13,10 @@ import io.flowcut.activities.formats.export.PolygonLoss;
 import io.flowcut.activities.formats.export.TableOptions;
 import io.flowcut.activities.objects.Outline;
 import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.run.ExportSource;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.error.FlowCutException;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -111,7 +111,8 @@ final class ExportCommand extends BaseCommand {
     @Option(
             names = "--arena",
             paramLabel = "FILE",
-            description = "table: the scale, zones, lines and regions that you drew with flowcut review --serve. Default: the arena.yaml of the output folder, if it has one.")
+            description =
+                    "table: the scale, zones, lines and regions that you drew with flowcut review --serve. Default: the arena.yaml of the output folder, if it has one.")
     private Optional<String> arena = Optional.empty();
 
     @Option(
@@ -154,7 +155,8 @@ final class ExportCommand extends BaseCommand {
         Location source = place(given);
         Location target = place(out);
         // Exports without images between disks need no settings, and so do not fail on wrong ones.
-        boolean local = Stream.concat(Stream.of(source, target), arena.map(ExportCommand::place).stream()).allMatch(one -> one.path().isPresent());
+        boolean local = Stream.concat(Stream.of(source, target), arena.map(ExportCommand::place).stream())
+                .allMatch(one -> one.path().isPresent());
         try (WorkFolder work = new WorkFolder();
                 AnyFiles files = new AnyFiles((local ? StorageConfig.DEFAULT : config().storage()).options(""))) {
             if (target.path().isEmpty()) {
@@ -201,7 +203,8 @@ final class ExportCommand extends BaseCommand {
                 throw FlowCutException.badInput(source, waiting > 0 ? "no frame is complete yet" : unmarked);
             }
         }
-        TableOptions measured = format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
+        TableOptions measured =
+                format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
         Export export = new Export(dataset, files, target, every, measured, reader -> {
             String store = run.isPresent() ? folder.toString() : work.toString();
             try (Storage storage = new Storage(Job.store(config().storage(), store))) {
@@ -216,7 +219,8 @@ final class ExportCommand extends BaseCommand {
             printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
-        opened.earlier().flatMap(scores -> scores.unknown().stream().findFirst())
+        opened.earlier()
+                .flatMap(scores -> scores.unknown().stream().findFirst())
                 .filter(name -> format == ExportFormat.table)
                 .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"
                         + " row is checked; label the video again"));

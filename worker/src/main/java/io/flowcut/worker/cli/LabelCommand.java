@@ -1,10 +1,8 @@
 package io.flowcut.worker.cli;
 
-import java.util.Arrays;
-import java.util.Optional;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
@@ -13,7 +11,9 @@ import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

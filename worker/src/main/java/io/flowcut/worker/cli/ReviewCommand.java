@@ -1,6 +1,5 @@
 package io.flowcut.worker.cli;
 
-import java.util.ArrayList;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
@@ -32,6 +31,7 @@ import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.EmbeddedService;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,8 @@ final class ReviewCommand extends BaseCommand {
     @Option(
             names = "--start",
             paramLabel = "TIME",
-            description = "With videos: review and label from here on: seconds (90), a time (1:30) or a frame number (2250f).")
+            description =
+                    "With videos: review and label from here on: seconds (90), a time (1:30) or a frame number (2250f).")
     private Optional<String> start = Optional.empty();
 
     @Option(names = "--end", paramLabel = "TIME", description = "With videos: review and label up to here.")
@@ -193,7 +194,9 @@ final class ReviewCommand extends BaseCommand {
         try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
             if (output.hasLabels(files)) {
                 note(out + " has labels already, so the review goes on with its videos"
-                        + (start.isEmpty() && end.isEmpty() ? "" : " and their frames; for other frames, name another --out"));
+                        + (start.isEmpty() && end.isEmpty()
+                                ? ""
+                                : " and their frames; for other frames, name another --out"));
                 return;
             }
         }

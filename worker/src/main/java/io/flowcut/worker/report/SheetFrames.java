@@ -75,6 +75,6 @@ final class SheetFrames implements FrameSource {
                 names.put(mask.box(), track.named() == null ? "" : track.className());
             }
         }
-        sheet.add(labels.paint(), videoId + ", frame " + (frame + 1), names);
+        sheet.add(labels.paint(), videoId + ", frame " + frame, names);
     }
 }

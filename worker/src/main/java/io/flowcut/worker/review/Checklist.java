@@ -1,10 +1,10 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.worker.review.Suspects.Suspect;
 import io.flowcut.workflows.video.Doubt;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.flowcut.worker.review;
 
 import io.flowcut.activities.objects.FrameRanges;
-import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.MasksByFrame;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -48,14 +48,22 @@ final class Contacts {
                     if (!touch(one.pixels(), other.pixels())) {
                         continue;
                     }
-                    List<Integer> pair = Stream.of(one.track().id(), other.track().id()).sorted().toList();
+                    List<Integer> pair = Stream.of(
+                                    one.track().id(), other.track().id())
+                            .sorted()
+                            .toList();
                     Integer index = latest.get(pair);
-                    if (index != null && time - labelled.before(contacts.get(index).last()) <= PAUSE) {
+                    if (index != null
+                            && time - labelled.before(contacts.get(index).last()) <= PAUSE) {
                         Contact begun = contacts.get(index);
                         contacts.set(index, new Contact(pair, begun.first(), frame, begun.box()));
                     } else {
                         latest.put(pair, contacts.size());
-                        contacts.add(new Contact(pair, frame, frame, one.pixels().box().with(other.pixels().box())));
+                        contacts.add(new Contact(
+                                pair,
+                                frame,
+                                frame,
+                                one.pixels().box().with(other.pixels().box())));
                     }
                 }
             }

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
 import io.flowcut.activities.formats.export.ExportFormat;
@@ -14,7 +15,7 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.video.arena.Arena;
 import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.activities.video.arena.Figure;
-import io.flowcut.activities.formats.benchmark.DatasetPart;
+import io.flowcut.activities.video.arena.FrameRate;
 import io.flowcut.activities.video.arena.Scale;
 import io.flowcut.worker.run.ExportSource;
 import io.flowcut.workflows.error.FlowCutException;
@@ -45,6 +46,7 @@ final class Measurements {
             boolean own,
             String otherSize,
             String scale,
+            String frameRate,
             List<Shape> zones,
             List<Shape> lines,
             List<Shape> regions) {}
@@ -92,6 +94,7 @@ final class Measurements {
                 arenas.own(id, video.digest()).isPresent(),
                 stored.fits(size) ? "" : stored.size().orElseThrow().toString(),
                 arena.scale().map(Scale::text).orElse(""),
+                arena.frameRate().map(FrameRate::text).orElse(""),
                 shapes(arena.zones(), size),
                 shapes(arena.lines(), size),
                 shapes(arena.regions(), size));
@@ -152,18 +155,19 @@ final class Measurements {
     /** Exports the labels once they have all edits, and again if an edit came meanwhile: the labels are replaced under their reader then. */
     private List<String> export(Optional<String> video, Path work) {
         while (true) {
-            long version = labels.version();
+            long before = labels.revisions();
             publisher.await(publisher::isSettled);
             if (publisher.problem().isPresent()) {
-                throw new Conflict("The tables would lack your edits: " + publisher.problem().get());
+                throw new Conflict("The tables would lack your edits: "
+                        + publisher.problem().get());
             }
             try {
                 List<String> notes = writeTables(video, work);
-                if (labels.version() == version) {
+                if (labels.revisions() == before) {
                     return notes;
                 }
             } catch (FlowCutException e) {
-                if (labels.version() == version && !publisher.isPending()) {
+                if (labels.revisions() == before && !publisher.isPending()) {
                     throw e;
                 }
             }
@@ -172,7 +176,8 @@ final class Measurements {
 
     private List<String> writeTables(Optional<String> video, Path work) {
         Location root = labels.output.root();
-        DatasetPart dataset = ExportSource.open(files, root, Optional.empty(), work).dataset();
+        DatasetPart dataset =
+                ExportSource.open(files, root, Optional.empty(), work).dataset();
         video.ifPresent(dataset::keepVideo);
         Export export = new Export(
                 dataset,

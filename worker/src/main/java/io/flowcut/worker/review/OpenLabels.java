@@ -48,6 +48,8 @@ final class OpenLabels {
     /** Counts changes, so that a page can ask for those after its own state. */
     private long version = 1;
 
+    private long revisions;
+
     /** One reading of the folder. */
     private final class Loaded {
         // Taken first, so that a change during the reading is noticed later.
@@ -114,6 +116,7 @@ final class OpenLabels {
     synchronized void refresh() {
         if (loaded.stamps.haveChanged()) {
             version++;
+            revisions++;
             loaded = new Loaded();
         }
     }
@@ -122,9 +125,9 @@ final class OpenLabels {
         return loaded.start;
     }
 
-    /** Rises with every edit, and whenever the folder is read again. */
-    synchronized long version() {
-        return version;
+    /** How often the labels or their corrections have changed, by an edit here or by somebody else. */
+    synchronized long revisions() {
+        return revisions;
     }
 
     /** Those of the present reading; to be used under this object's monitor. */
@@ -227,6 +230,7 @@ final class OpenLabels {
      * @param edited no two are copies
      */
     synchronized void save(Map<VideoInfo, Checked> edited) {
+        revisions++;
         keys.keep(keyed());
         // If the writing fails, the folder is read again: what was put must not be written with a later edit.
         loaded.stamps.distrust(OutputNames.CHECKED);

@@ -1,11 +1,11 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.corrections.TrackEdits;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.Sample;
+import io.flowcut.activities.corrections.TrackEdits;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.objects.TrackMask;
@@ -94,7 +94,7 @@ final class Review implements AutoCloseable {
 
     /**
      * @param runs the mask as the player takes it; empty where there is none
-     * @param overlaps the track that may show this object already, or 0
+     * @param overlaps the track that may show this object already, or 0; a quick answer does not look for one
      * @param replaces whether marking the object in this frame alone replaces a track's mask, and so adds no second object
      */
     record Mask(String id, int[] runs, boolean rough, int overlaps, boolean replaces) {}
@@ -206,15 +206,20 @@ final class Review implements AutoCloseable {
     Mask mask(Ask request) {
         OpenVideo video = labels.video(request.prompt().video());
         return clicking.during(() -> urgently(() -> clicks.mask(video, request.prompt(), request.quick())))
-                .map(answer -> shown(video, answer))
+                .map(answer -> shown(video, answer, request.quick()))
                 .orElse(new Mask("", new int[0], /* rough= */ false, 0, /* replaces= */ false));
     }
 
-    private static Mask shown(OpenVideo video, ClickTool.Answer answer) {
+    private static Mask shown(OpenVideo video, ClickTool.Answer answer, boolean quick) {
+        int[] runs = video.section().runs(answer.mask());
+        if (quick) {
+            return new Mask(answer.id(), runs, answer.rough(), 0, /* replaces= */ false);
+        }
         TrackEdits edits = video.edits();
         Optional<Integer> again = edits.markedAgain(answer.frame(), answer.mask());
-        int overlaps = again.or(() -> edits.overlapped(answer.frame(), answer.mask())).orElse(0);
-        return new Mask(answer.id(), video.section().runs(answer.mask()), answer.rough(), overlaps, again.isPresent());
+        int overlaps =
+                again.or(() -> edits.overlapped(answer.frame(), answer.mask())).orElse(0);
+        return new Mask(answer.id(), runs, answer.rough(), overlaps, again.isPresent());
     }
 
     Queued propagate(Marked.Request request) {

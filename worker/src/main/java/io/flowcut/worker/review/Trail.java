@@ -1,8 +1,8 @@
 package io.flowcut.worker.review;
 
-import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.Ellipse;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,8 @@ record Trail(int track, List<List<Point>> pieces) {
     record Point(int frame, float x, float y) {}
 
     static List<Trail> of(OpenVideo video) {
-        int masks = video.tracks().stream().mapToInt(track -> track.masks().size()).sum();
+        int masks =
+                video.tracks().stream().mapToInt(track -> track.masks().size()).sum();
         int step = 1 + masks / MOST_POINTS;
         return video.tracks().stream().map(track -> of(video, track, step)).toList();
     }

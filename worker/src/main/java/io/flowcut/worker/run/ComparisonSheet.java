@@ -32,7 +32,7 @@ final class ComparisonSheet {
             return;
         }
         int frame = video.labelled().frame(video.labelled().count() / 2);
-        String caption = video.source().videoId() + ", frame " + (frame + 1);
+        String caption = video.source().videoId() + ", frame " + frame;
         try (FrameSource frames = VideoIndex.open(video, storage, SIDE)) {
             RgbImage image = frames.read(frame);
             sheet.add(overlay(image, before, frame), caption + ": labels");

@@ -1,6 +1,5 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.video.arena.ArenaRegions;
 import com.fasterxml.jackson.databind.MappingIterator;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactSink;
@@ -14,6 +13,7 @@ import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
+import io.flowcut.activities.video.arena.ArenaRegions;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.config.ClassesConfig;

@@ -520,7 +520,7 @@ export class Player {
     const boxes = objects.map(({ box }) => box);
     const names = new Names(pen, 13 * density, boxes);
     for (const { place, text } of this.pointers.filter((one) => one.frame === frame.index)) {
-      const around = this.#rectangle(pen, place, "#ffd60a", density, place.width ? 6 : 12);
+      const around = this.#rectangle(pen, place, "#ffd60a", density, place.width ? 18 : 12);
       names.write(text, around, [255, 214, 10], { always: true });
     }
     for (const { track, selected, box } of objects) {

@@ -6,8 +6,8 @@ import { store } from "./store.js";
 
 /**
  * @typedef {{name: string, pixels: number[]}[]} Shapes
- * @typedef {{revision: string, own: boolean, otherSize: string, scale: string, zones: Shapes, lines: Shapes, regions: Shapes}} Drawn as Measurements.java has it
- * @typedef {{own: boolean, figures: Figure[]}} State
+ * @typedef {{revision: string, own: boolean, otherSize: string, frameRate: string, scale: string, zones: Shapes, lines: Shapes, regions: Shapes}} Drawn as Measurements.java has it
+ * @typedef {{own: boolean, frameRate: string, figures: Figure[]}} State
  */
 
 /** @type {("zones" | "lines" | "regions")[]} */
@@ -22,6 +22,8 @@ export class Arena extends EventTarget {
   own = false;
   /** @type {Figure[]} */
   figures = [];
+  /** Empty where the video's own times count. */
+  frameRate = "";
   /** The size of the frames that the common arena was drawn on, if this video has another. */
   otherSize = "";
   /** @type {State[]} */
@@ -48,12 +50,17 @@ export class Arena extends EventTarget {
    * @param {(figures: Figure[]) => Figure[]} change is given those of the moment at which it has its turn
    */
   change(change) {
-    return this.#step(() => ({ own: this.own || Boolean(this.otherSize), figures: change(this.figures) }));
+    return this.#step(() => ({ figures: change(this.figures) }));
   }
 
   /** @param {boolean} own whether the video gets a copy of the common arena for itself, or gives its own up */
   setOwn(own) {
-    return this.#step(() => ({ own, figures: this.figures }));
+    return this.#step(() => ({ own }));
+  }
+
+  /** @param {string} frameRate */
+  setFrameRate(frameRate) {
+    return this.#step(() => ({ frameRate }));
   }
 
   undo() {
@@ -64,10 +71,14 @@ export class Arena extends EventTarget {
     return store.save(() => this.#revert(this.undone, this.done));
   }
 
-  /** @param {() => State} next */
+  get #state() {
+    return { own: this.own, frameRate: this.frameRate, figures: this.figures };
+  }
+
+  /** @param {() => Partial<State>} next */
   #step(next) {
     return store.save(async () => {
-      const before = await this.#write(next());
+      const before = await this.#write({ ...this.#state, own: this.own || Boolean(this.otherSize), ...next() });
       this.done.push(before);
       this.undone = [];
     });
@@ -88,11 +99,12 @@ export class Arena extends EventTarget {
    * @param {State} state
    * @returns {Promise<State>} the one before
    */
-  async #write({ own, figures }) {
-    const before = { own: this.own, figures: this.figures };
+  async #write({ own, frameRate, figures }) {
+    const before = this.#state;
     const scale = figures.find(({ kind }) => kind === "scale");
     const arena = {
       size: this.#video.size,
+      frameRate,
       scale: scale ? [scale.name, numbersOf(scale)].filter(Boolean).join("=") : "",
       ...Object.fromEntries(NAMED.map((kind) => [kind, byName(figures, kind)])),
     };
@@ -120,6 +132,7 @@ export class Arena extends EventTarget {
     const scale = length ? [{ kind: "scale", name: length, pixels: ends?.split(",").map(Number) ?? [] }] : [];
     this.figures = [...scale, ...NAMED.flatMap((kind) => drawn[kind].map((shape) => ({ kind, ...shape })))];
     this.own = drawn.own;
+    this.frameRate = drawn.frameRate;
     this.otherSize = drawn.otherSize;
     this.#revision = drawn.revision;
     this.dispatchEvent(new Event("change"));

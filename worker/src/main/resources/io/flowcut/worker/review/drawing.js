@@ -26,7 +26,7 @@ const KINDS = {
   scale: { noun: "scale", colour: "#ffd60a", use: "Drag along something whose length you know." },
   zones: { noun: "zone", colour: "#28dcff", use: "The tables get the time in a zone, and the visits." },
   lines: { noun: "line", colour: "#ff7ad9", use: "Drag a line. The tables get its crossings in each direction." },
-  regions: { noun: "region", colour: "#7dff8a", use: "A region is one well, tube or cage; draw the top left one." },
+  regions: { noun: "region", colour: "#ffffff", use: "A region is one well, tube or cage; draw the top left one." },
 };
 
 /** @type {Record<Shape, string>} */
@@ -37,12 +37,14 @@ const GESTURES = {
   polygon: "Click on each corner, and then on the first one again.",
 };
 
+const SHADOW = "rgba(0,0,0,.7)";
+
 /** Pixels of the page by which the mouse may miss a handle or an outline. */
 const REACH = 8;
 
 const NAME = { label: "Name", pattern: "\\p{L}[\\p{L}\\p{N}_\\-]*" };
 const NAME_HINT = "A name is one word that begins with a letter.";
-const LENGTH = { label: "Length, with its unit", placeholder: "40 cm" };
+const LENGTH = { label: "Length, with its unit", placeholder: "40 cm", pattern: "[\\d.,e\\-]+ ?\\p{L}.*" };
 const LENGTH_HINT = "For example 40 cm, 12.5 mm or 100 um.";
 
 /**
@@ -333,15 +335,17 @@ export class Drawing {
     const drafting = this.#draft.length > 0;
     const saved = this.#arena.figures.filter((figure) => !drafting || !isSame(figure, this.#selected));
     const figures = [...saved, ...this.#draft].filter(({ pixels }) => pixels.length);
-    Object.assign(pen, { font: `bold ${13 * dot}px system-ui, sans-serif`, textAlign: "center", lineJoin: "round" });
+    Object.assign(pen, { font: `bold ${13 * dot}px system-ui, sans-serif`, lineJoin: "round" });
     for (const figure of figures) {
-      const { colour } = KINDS[figure.kind];
       const outline = outlineOf(figure);
-      Object.assign(pen, { strokeStyle: "rgba(0,0,0,.7)", lineWidth: 4 * dot, fillStyle: colour }).stroke(outline);
-      const { x, y } = labelPlace(figure, dot);
+      Object.assign(pen, { strokeStyle: SHADOW, lineWidth: 4 * dot }).stroke(outline);
+      Object.assign(pen, { strokeStyle: KINDS[figure.kind].colour, lineWidth: 2 * dot }).stroke(outline);
+    }
+    for (const figure of figures) {
+      const { x, y, textAlign } = labelPlace(figure, dot);
+      Object.assign(pen, { strokeStyle: SHADOW, lineWidth: 4 * dot, fillStyle: KINDS[figure.kind].colour, textAlign });
       pen.strokeText(figure.name, x, y);
       pen.fillText(figure.name, x, y);
-      Object.assign(pen, { strokeStyle: colour, lineWidth: 2 * dot }).stroke(outline);
     }
     const handles = this.#selected && !drafting && !this.#grid ? handlesOf(this.#selected) : this.#corners;
     Object.assign(pen, { fillStyle: "#fff", strokeStyle: "#000", lineWidth: dot });
@@ -353,16 +357,18 @@ export class Drawing {
 }
 
 /**
- * Just inside the top of an area, and beside the first quarter of a line, since lines and zones often share their centre.
+ * Away from the centre where that can be, since lines and zones often share it.
  * @param {Figure} figure
  * @param {number} dot
  */
 function labelPlace(figure, dot) {
   const centre = centreOf(figure);
   const [first] = handlesOf(figure);
-  const shape = shapeOf(figure);
-  if (shape === "polygon") return centre;
-  if (shape === "line")
-    return { x: (3 * first.x + centre.x) / 4 + 30 * dot, y: (3 * first.y + centre.y) / 4 - 7 * dot };
-  return { x: centre.x, y: (shape === "circle" ? centre.y - figure.pixels[2] : first.y) + 17 * dot };
+  const places = {
+    polygon: { ...centre, textAlign: "center" },
+    circle: { x: centre.x, y: centre.y - figure.pixels[2] + 17 * dot, textAlign: "center" },
+    rectangle: { x: first.x + 6 * dot, y: first.y + 17 * dot, textAlign: "left" },
+    line: { x: (3 * first.x + centre.x) / 4 + 6 * dot, y: (3 * first.y + centre.y) / 4 - 7 * dot, textAlign: "left" },
+  };
+  return places[shapeOf(figure)];
 }

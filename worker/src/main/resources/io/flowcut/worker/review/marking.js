@@ -52,7 +52,8 @@ export class Marking {
    */
   showSteps(objects, complete) {
     const { state } = store.state?.learning ?? {};
-    const step = state === "RUNNING" || complete ? 2 : objects ? 1 : 0;
+    const learned = find("#learn-offer").offsetParent !== null;
+    const step = learned ? 3 : state === "RUNNING" || complete ? 2 : objects ? 1 : 0;
     [...find("#steps").children].forEach((item, i) => (item.ariaCurrent = i === step ? "step" : null));
     find("#mark-count").textContent = `This frame has ${counted(objects, "object")}.`;
   }

@@ -3,8 +3,9 @@ import { counted, element, find } from "../report/dom.js";
 import { colour, rgb } from "../report/masks.js";
 import { download, get, report } from "./api.js";
 import { Arena } from "./arena.js";
-import { button } from "./controls.js";
+import { button, caption } from "./controls.js";
 import { Drawing } from "./drawing.js";
+import { fillIn } from "./questions.js";
 
 /** @import { Player, Video } from "../report/player.js" */
 /** @import { Point } from "../report/zoom.js" */
@@ -37,7 +38,16 @@ export class Measuring {
     this.drawing = new Drawing(player, this.arena);
     find("#player").append(this.#table);
     this.#paths.onchange = () => player.redraw();
-    this.arena.addEventListener("change", () => this.#measure());
+    const rate = button("#frame-rate", async () => {
+      const field = { label: "Frames a second", value: this.arena.frameRate, required: false };
+      const hint = "For example 30, 29.97, or 1/60 for a frame each minute. Leave it empty to use the video's own times.";
+      const values = await fillIn("At which rate was this recorded?", [field], hint);
+      if (values) await this.arena.setFrameRate(values[0]);
+    });
+    this.arena.addEventListener("change", () => {
+      caption(rate, `Frame rate: ${this.arena.frameRate || "that of the video"}`);
+      void this.#measure();
+    });
     for (const table of ["tracks", "positions"]) {
       const node = button(`#download-${table}`, async () => {
         node.disabled = true;
@@ -62,6 +72,7 @@ export class Measuring {
     if (!video) return void this.drawing.cancel();
     if (video.id !== before?.id) {
       this.#trails = [];
+      player.focus();
       this.#table.replaceChildren();
       this.drawing.begin({ x: video.sourceWidth, y: video.sourceHeight });
     }
@@ -99,7 +110,7 @@ export class Measuring {
     table
       .createTHead()
       .insertRow()
-      .append(...columns.map((i) => element("th", withUnit(heading[i], unit))));
+      .append(...columns.map((i) => header(withUnit(heading[i], unit))));
     const body = table.createTBody();
     for (const cells of rows.slice(0, MOST_ROWS)) {
       const track = Number(cells[heading.indexOf("track")]);
@@ -145,6 +156,13 @@ export class Measuring {
 function withUnit(column, unit) {
   if (column === "duration" || column.startsWith("time_in_")) return `${column} (s)`;
   return column === "distance" ? `${column} (${unit})` : column === "mean_speed" ? `${column} (${unit}/s)` : column;
+}
+
+/** @param {string} text may break after its underscores */
+function header(text) {
+  const cell = element("th");
+  for (const word of text.split(/(?<=_)/)) cell.append(word, element("wbr"));
+  return cell;
 }
 
 /** @param {string} cell */

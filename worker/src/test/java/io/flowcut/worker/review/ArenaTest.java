@@ -4,11 +4,10 @@ import static io.flowcut.worker.review.Reviewed.json;
 import static io.flowcut.worker.review.Reviewed.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.worker.run.Outputs;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.worker.run.Outputs;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +31,8 @@ class ArenaTest {
         for (String name : List.of("a", "b")) {
             for (int frame = 0; frame < TwoBoxes.FRAMES; frame++) {
                 BufferedImage image = new BufferedImage(TwoBoxes.WIDTH, TwoBoxes.HEIGHT, BufferedImage.TYPE_INT_RGB);
-                TwoBoxes.paint(image, Rle.full(TwoBoxes.WIDTH, TwoBoxes.HEIGHT), name.equals("a") ? 0xa0a0a0 : 0x909090);
+                TwoBoxes.paint(
+                        image, Rle.full(TwoBoxes.WIDTH, TwoBoxes.HEIGHT), name.equals("a") ? 0xa0a0a0 : 0x909090);
                 TwoBoxes.paint(image, TwoBoxes.box(6 + 9 * frame, 18, 12, 12), 0);
                 TwoBoxes.paint(image, TwoBoxes.box(110 - 9 * frame, 66, 12, 12), 0);
                 TwoBoxes.write(image, videos.resolve("%s/%05d.png".formatted(name, frame)));
@@ -49,7 +50,19 @@ class ArenaTest {
 
     /** The arena as the page sends it, with every key. */
     private static Map<String, Object> arena(String scale, Map<String, String> zones, Map<String, String> regions) {
-        return Map.of("size", "128x96", "scale", scale, "zones", zones, "lines", Map.of(), "regions", regions);
+        return Map.of(
+                "size",
+                "128x96",
+                "scale",
+                scale,
+                "frameRate",
+                "50",
+                "zones",
+                zones,
+                "lines",
+                Map.of(),
+                "regions",
+                regions);
     }
 
     private static List<String> column(Path table, String name) throws IOException {
@@ -60,7 +73,8 @@ class ArenaTest {
 
     private Path tracks(Path out, String... options) {
         Path tables = folder.resolve("tables");
-        succeed(Stream.concat(Stream.of("export", out.toString(), "--format=table", "--out=" + tables), Stream.of(options))
+        succeed(Stream.concat(
+                        Stream.of("export", out.toString(), "--format=table", "--out=" + tables), Stream.of(options))
                 .toArray(String[]::new));
         return tables.resolve("tracks.csv");
     }
@@ -83,10 +97,10 @@ class ArenaTest {
         Path tracks = folder.resolve("tables/tracks.csv");
         assertThat(column(tracks, "unit")).containsExactly("cm", "cm", "px", "px");
         assertThat(Double.parseDouble(column(tracks, "displacement").get(0))).isBetween(9.7, 10.1);
-        assertThat(column(tracks, "time_in_upper")).containsExactlyInAnyOrder("0.48", "0.0", "", "");
+        assertThat(column(tracks, "time_in_upper")).containsExactlyInAnyOrder("0.24", "0.0", "", "");
         assertThat(column(tracks, "region_name")).containsExactlyInAnyOrder("top", "", "dish", "");
         assertThat(column(tracks(out, "--zone=UPPER=0,0,128,96"), "time_in_UPPER"))
-                .containsOnly("0.48");
+                .containsOnly("0.24");
 
         Files.move(videos.resolve("b"), videos.resolve("renamed"));
         Path arena = out.resolve("arena.yaml");
@@ -98,7 +112,8 @@ class ArenaTest {
 
         String drawn = Files.readString(arena);
         Path other = Files.writeString(folder.resolve("other.yaml"), "all: {scale: 1mm}");
-        assertThat(succeed("label", videos.toString(), "--out=" + out, "--count=2", "--arena=" + other).err())
+        assertThat(succeed("label", videos.toString(), "--out=" + out, "--count=2", "--arena=" + other)
+                        .err())
                 .contains("and is kept");
         assertThat(arena).hasContent(drawn);
     }
@@ -109,7 +124,8 @@ class ArenaTest {
         Path file = out.resolve("arena.yaml");
         Map<String, Object> upper = arena("", Map.of("upper", UPPER), Map.of());
         try (Reviewed review = new Reviewed(out.toString())) {
-            assertThat(draw(review, Reviewed.FIRST, false, arena("", Map.of("far", "500,500,9"), Map.of())).body())
+            assertThat(draw(review, Reviewed.FIRST, false, arena("", Map.of("far", "500,500,9"), Map.of()))
+                            .body())
                     .contains("meets none of its 128x96 pixels");
             assertThat(file).doesNotExist();
 
@@ -119,11 +135,13 @@ class ArenaTest {
                     Map.of("video", Reviewed.FIRST, "revision", seen.get("revision"), "own", false, "arena", upper);
             assertThat(review.post("arena", late).body()).contains("was changed in another tab or by hand");
             assertThat(draw(review, Reviewed.FIRST, false, upper).body()).contains("frames of another size");
-            assertThat(json(review.get("api/measurements?video=" + Reviewed.FIRST)).get("notes").toString())
+            assertThat(json(review.get("api/measurements?video=" + Reviewed.FIRST))
+                            .get("notes")
+                            .toString())
                     .contains("drawn on frames of 640x480 pixels");
         }
         Map<String, String> faults = Map.of(
-                "all: {zone: {}}", "unknown key zone; known there: lines, regions, scale, size, zones",
+                "all: {zone: {}}", "unknown key zone; known there: frameRate, lines, regions, scale, size, zones",
                 "all: {lines: {gate: '1,2,3'}}", "lines: gate=1,2,3 is not allowed",
                 "all: {regions: {well: '1,2,3'}}", "regions need the size of the frames",
                 "all: {scale: '4cm=1,1,1,1'}", "scale: 4cm=1,1,1,1 is not allowed",

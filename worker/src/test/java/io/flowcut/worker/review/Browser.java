@@ -1,11 +1,11 @@
 package io.flowcut.worker.review;
 
-import java.util.Map;
-import java.nio.file.Path;
 import io.flowcut.activities.objects.Rle;
 import java.io.File;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.stream.Stream;

@@ -2,10 +2,10 @@ package io.flowcut.worker.review;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
 import java.util.function.IntFunction;

@@ -429,23 +429,26 @@ class ReviewPageTest {
 
     @Test
     void slipsInMarkingAreAskedAbout() throws Exception {
-        Rle hexagon = mask(2, 0);
+        writePulsingSquare(folder.resolve("square"), 40);
+        Path tracked = folder.resolve("tracked");
+        Reviewed.succeed("label", folder.resolve("square").toString(), "--out=" + tracked, "--count=1");
         Manual manual = new Manual("learning.md", browser);
-        try (Reviewed review = open(Reviewed.sam(withSam))) {
+        try (Reviewed review = new Reviewed(tracked.toString(), Reviewed.sam(withSam))) {
+            browser.open(review.address);
+            browser.awaitCount(".tile", 1);
             manual.press("Mark and learn");
             browser.await("#frame", "frame 0 of");
-            String video = String.valueOf(browser.run("return videos.value"));
-            assertThat(video).isEqualTo(FIRST);
+            // Neither ends the marking, nor calls all frames complete.
             browser.type("b", "k");
-            browser.clickFrame(0.02, 0.03, false);
+            browser.clickFrame(0.6, 0.5, false);
             browser.await(".question", "Is this the background?");
             manual.press("Discard it");
-            browser.box(hexagon);
-            browser.await(".question", "Is this track 2 again?");
+            browser.box(Rle.full(14, 14).placed(10, 40, 160, 96));
+            browser.await(".question", "Is this track 1 again?");
             manual.press("Replace the mask");
-            browser.await("#toast", "Mended track 2");
-            assertThat(review.video(FIRST).get("tracks")).hasSize(2);
-            assertThat(review.video(FIRST).get("complete")).isEmpty();
+            browser.await("#toast", "Mended track 1");
+            assertThat(review.video("square").get("tracks")).hasSize(1);
+            assertThat(review.video("square").get("complete")).isEmpty();
         }
     }
 
@@ -463,7 +466,8 @@ class ReviewPageTest {
 
             browser.type(Keys.ARROW_RIGHT);
             // What a German keyboard of a Mac sends for Option-5.
-            browser.run("document.dispatchEvent(new KeyboardEvent('keydown', { key: '[', code: 'Digit5', altKey: true }))");
+            browser.run(
+                    "document.dispatchEvent(new KeyboardEvent('keydown', { key: '[', code: 'Digit5', altKey: true }))");
             browser.await("#range", "frames 1 to 5");
         }
     }
@@ -491,9 +495,9 @@ class ReviewPageTest {
             browser.dragInFrame(0.25, 0.25, 0.75, 0.75);
             answer("centre", "zone centre");
             browser.dragInFrame(0.75, 0.75, 0.9, 0.8);
-            browser.await("#figures", "80,50,208,110");
+            awaitFigure("centre", 80, 50, 208, 110);
             manual.press("Undo");
-            browser.await("#figures", "80,50,160,100");
+            awaitFigure("centre", 80, 50, 160, 100);
             manual.press("Line");
             browser.dragInFrame(0.5, 0.05, 0.5, 0.95);
             answer("middle", "line middle");
@@ -505,7 +509,8 @@ class ReviewPageTest {
             for (double[] corner : new double[][] {{0.1, 0.1}, {0.3, 0.1}, {0.1, 0.4}, {0.1, 0.1}}) {
                 browser.clickFrame(corner[0], corner[1], false);
             }
-            answer("nest", "zone nest32,20,96,20,32,80");
+            answer("nest", "zone nest");
+            awaitFigure("nest", 32, 20, 96, 20, 32, 80);
             manual.press("Region");
             manual.press("Circle");
             browser.dragInFrame(0.2, 0.25, 0.3, 0.25);
@@ -513,7 +518,7 @@ class ReviewPageTest {
             manual.press("Grid…");
             browser.press("OK");
             browser.clickFrame(0.8, 0.75, false);
-            browser.await("#figures", "region B3256,150,32");
+            awaitFigure("B3", 256, 150, 32);
             browser.await("#measurements[aria-busy=false]", "region_name");
             assertThat(browser.texts("#measurements th")).contains("distance (cm)", "time_in_nest (s)");
             manual.press("tracks.csv");
@@ -521,7 +526,20 @@ class ReviewPageTest {
         }
         Reviewed.succeed("export", out.toString(), "--format=table", "--out=" + folder.resolve("tables"));
         assertThat(downloads.resolve("tracks.csv")).hasSameBinaryContentAs(folder.resolve("tables/tracks.csv"));
-        assertThat(out.resolve("arena.yaml")).content().contains("centre: \"80,50,160,100\"", "name: " + FIRST);
+        assertThat(out.resolve("arena.yaml")).content().contains("centre: ", "name: " + FIRST);
+    }
+
+    /** Waits until the list has a figure with these numbers, as far as the mouse can hit them. */
+    private static void awaitFigure(String name, int... pixels) throws Exception {
+        Reviewed.await(
+                name + " at " + Arrays.toString(pixels),
+                () -> browser.texts("#figures button").stream()
+                        .filter(row -> row.contains(" " + name))
+                        .map(row ->
+                                row.substring(row.indexOf(name) + name.length()).split(",", -1))
+                        .anyMatch(shown -> shown.length == pixels.length
+                                && IntStream.range(0, pixels.length)
+                                        .allMatch(i -> Math.abs(Integer.parseInt(shown[i]) - pixels[i]) <= 2)));
     }
 
     /** Answers the question about a figure, and waits until that is saved. */

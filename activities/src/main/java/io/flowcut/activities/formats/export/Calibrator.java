@@ -1,10 +1,10 @@
 package io.flowcut.activities.formats.export;
 
-import io.flowcut.activities.video.arena.Scale;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.arena.Scale;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
@@ -130,13 +130,12 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
         if (index instanceof VideoIndex.File file) {
             return file.mayBeEarlierRawStream() && frameRate.isEmpty();
         }
-        return index instanceof VideoIndex.Stack
-                && (frameRate.isEmpty() || scale.isEmpty());
+        return index instanceof VideoIndex.Stack && (frameRate.isEmpty() || scale.isEmpty());
     }
 
     private void warnOfEarlierRelease(Footage footage) {
-        boolean used = (footage.frameInterval() > 0 && frameRate.isEmpty())
-                || (footage.pixelSize() > 0 && scale.isEmpty());
+        boolean used =
+                (footage.frameInterval() > 0 && frameRate.isEmpty()) || (footage.pixelSize() > 0 && scale.isEmpty());
         if (used && footage.timeSource().isEmpty()) {
             warn.accept("its times and scale are as an earlier release read them, which may be wrong, and the stack"
                     + " cannot be read again; --frame-rate and --scale give the true ones");

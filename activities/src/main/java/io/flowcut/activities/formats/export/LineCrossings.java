@@ -1,9 +1,9 @@
 package io.flowcut.activities.formats.export;
 
-import java.util.Map;
 import java.awt.geom.Line2D;
 import java.awt.geom.Rectangle2D;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**

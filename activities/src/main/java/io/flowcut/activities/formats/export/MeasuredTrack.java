@@ -1,8 +1,5 @@
 package io.flowcut.activities.formats.export;
 
-import java.util.stream.IntStream;
-import java.util.Map;
-import java.util.Optional;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.export.TableExport.MeasuredVideo;
 import io.flowcut.activities.objects.Ellipse;
@@ -12,7 +9,10 @@ import io.flowcut.workflows.video.LabelledFrames;
 import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Goes through the masks of a track, and holds the row of the present one and the sums so far. Lengths are in the video's unit. */

@@ -1,11 +1,5 @@
 package io.flowcut.activities.formats.export;
 
-import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
-import java.awt.geom.Line2D;
-import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.video.arena.Figure;
-import io.flowcut.activities.video.arena.Arena;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
@@ -18,15 +12,21 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.Calibrator.Calibration;
 import io.flowcut.activities.formats.export.LineCrossings.Line;
 import io.flowcut.activities.formats.export.ZoneVisits.Zone;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.FrameClock;
+import io.flowcut.activities.video.arena.Arena;
+import io.flowcut.activities.video.arena.Figure;
+import io.flowcut.activities.video.arena.FrameRate;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
+import java.awt.geom.Line2D;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Two tables of measurements: one with a row for each track and labelled frame, track by track, and one that sums up each track. */
 final class TableExport {
@@ -116,8 +117,10 @@ final class TableExport {
             namedRegions |= !arena.regions().isEmpty();
         }
         boolean ascii = isAscii();
-        boolean regions = namedRegions || dataset.videos().stream()
-                .anyMatch(video -> !images.regions(video).orElse(List.of()).isEmpty());
+        boolean regions = namedRegions
+                || dataset.videos().stream()
+                        .anyMatch(video ->
+                                !images.regions(video).orElse(List.of()).isEmpty());
         long objects = 0;
         try (Closer files = Closer.create()) {
             try (Table<MeasuredTrack> positions = withSources(positions(zones, directions));
@@ -241,7 +244,7 @@ final class TableExport {
         return new MeasuredVideo(
                 video.name(),
                 dataset.coverage(video).frames(),
-                new Calibrator(images, options.frameRate(), arena.scale(), warn).of(video),
+                new Calibrator(images, arena.frameRate().map(FrameRate::perSecond), arena.scale(), warn).of(video),
                 Set.copyOf(images.source(video).map(SourceVideo::shots).orElse(List.of())),
                 dataset.checked(video),
                 zones(video, arena),
@@ -310,9 +313,15 @@ final class TableExport {
                 .number("mean_area", row -> row.areas / row.frames)
                 .text("unit", row -> row.video.unit());
         for (String zone : zones) {
-            table.number("time_in_" + zone, row -> row.visits(zone).map(in -> in.seconds).orElse(Double.NaN))
-                    .whole("entries_" + zone, row -> row.visits(zone).map(in -> in.entries).orElse(null))
-                    .number("first_in_" + zone, row -> row.visits(zone).map(in -> in.firstTime).orElse(Double.NaN));
+            table.number(
+                            "time_in_" + zone,
+                            row -> row.visits(zone).map(in -> in.seconds).orElse(Double.NaN))
+                    .whole(
+                            "entries_" + zone,
+                            row -> row.visits(zone).map(in -> in.entries).orElse(null))
+                    .number(
+                            "first_in_" + zone,
+                            row -> row.visits(zone).map(in -> in.firstTime).orElse(Double.NaN));
         }
         directions.forEach(direction -> table.whole("crossings_" + direction, row -> row.crossings(direction)));
         return table;

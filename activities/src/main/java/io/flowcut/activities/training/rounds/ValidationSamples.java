@@ -49,7 +49,7 @@ public final class ValidationSamples {
             for (int i = 0; i < segment.objects().size(); i++) {
                 labels.add(i + 1, segment.objects().get(i).masks().get(0));
             }
-            sheet.add(labels.paint(), segment.video().name() + ", frame " + (frame + 1) + ": labels");
+            sheet.add(labels.paint(), segment.video().name() + ", frame " + frame + ": labels");
             addPredictions(new MaskOverlay(image.buffered()), predicted);
         }
     }

@@ -17,16 +17,24 @@ import org.jspecify.annotations.Nullable;
  * The scale, zones, lines and regions of one set-up.
  *
  * @param size that of the frames which it was drawn on; without one, it holds for frames of any size
+ * @param frameRate in place of the videos' own times
  */
 public record Arena(
-        Optional<FrameSize> size, Optional<Scale> scale, List<Figure> zones, List<Figure> lines, List<Figure> regions) {
-    public static final Arena NONE = new Arena(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of());
+        Optional<FrameSize> size,
+        Optional<Scale> scale,
+        Optional<FrameRate> frameRate,
+        List<Figure> zones,
+        List<Figure> lines,
+        List<Figure> regions) {
+    public static final Arena NONE =
+            new Arena(Optional.empty(), Optional.empty(), Optional.empty(), List.of(), List.of(), List.of());
 
     /** An arena as a file and the review's page write it. Each value is written as for the option of that name. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Written(
             @Nullable String size,
             @Nullable String scale,
+            @Nullable String frameRate,
             @Nullable Map<String, String> zones,
             @Nullable Map<String, String> lines,
             @Nullable Map<String, String> regions) {
@@ -35,6 +43,7 @@ public record Arena(
             Arena arena = new Arena(
                     given(size).map(Written::frameSize),
                     given(scale).map(text -> Scale.parse("scale", text)),
+                    given(frameRate).map(text -> FrameRate.parse("frameRate", text)),
                     Figure.areas("zones", texts(zones)),
                     Figure.lines("lines", texts(lines)),
                     Figure.areas("regions", texts(regions)));
@@ -53,9 +62,9 @@ public record Arena(
                 throw Settings.invalid("size", text, "WIDTHxHEIGHT in pixels, such as 640x480");
             }
             String[] sides = text.split("x", -1);
-FrameSize size = new FrameSize(Integer.parseInt(sides[0]), Integer.parseInt(sides[1]));
-size.check("size");
-return size;
+            FrameSize size = new FrameSize(Integer.parseInt(sides[0]), Integer.parseInt(sides[1]));
+            size.check("size");
+            return size;
         }
 
         private static List<String> texts(@Nullable Map<String, String> figures) {
@@ -69,6 +78,7 @@ return size;
         return new Written(
                 size.map(FrameSize::toString).orElse(null),
                 scale.map(Scale::text).orElse(null),
+                frameRate.map(FrameRate::text).orElse(null),
                 byName(zones),
                 byName(lines),
                 byName(regions));
@@ -81,17 +91,24 @@ return size;
     }
 
     public boolean isEmpty() {
-        return scale.isEmpty() && Stream.of(zones, lines, regions).allMatch(List::isEmpty);
+        return scale.isEmpty()
+                && frameRate.isEmpty()
+                && Stream.of(zones, lines, regions).allMatch(List::isEmpty);
     }
 
     public boolean fits(FrameSize frames) {
         return size.isEmpty() || size.get().equals(frames);
     }
 
-    /** This one, with the scale, zones and lines of some options added. They take the place of those of the same name. */
+    /** This one, with what some options say added. Their zones and lines take the place of those of the same name. */
     public Arena with(Arena options) {
         return new Arena(
-                size, options.scale.or(() -> scale), merged(zones, options.zones), merged(lines, options.lines), regions);
+                size,
+                options.scale.or(() -> scale),
+                options.frameRate.or(() -> frameRate),
+                merged(zones, options.zones),
+                merged(lines, options.lines),
+                regions);
     }
 
     private static List<Figure> merged(List<Figure> own, List<Figure> stronger) {

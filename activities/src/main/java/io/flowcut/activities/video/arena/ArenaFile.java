@@ -49,10 +49,12 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
     public record OfVideo(String name, String sha256, Arena arena) {}
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    private record Written(Arena.@Nullable Written all, @Nullable List<@Nullable WrittenVideo> videos) {}
+    private record Written(
+            Arena.@Nullable Written all, @Nullable List<@Nullable WrittenVideo> videos) {}
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    private record WrittenVideo(@Nullable String name, @Nullable String sha256, Arena.@Nullable Written arena) {}
+    private record WrittenVideo(
+            @Nullable String name, @Nullable String sha256, Arena.@Nullable Written arena) {}
 
     /**
      * Reads a file; empty when there is none.
@@ -80,8 +82,8 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
                 if (video == null || video.name() == null) {
                     throw FlowCutException.config("an entry of videos has no name");
                 }
-                videos.add(
-                        new OfVideo(video.name(), Objects.requireNonNullElse(video.sha256(), ""), parse(video.arena())));
+                videos.add(new OfVideo(
+                        video.name(), Objects.requireNonNullElse(video.sha256(), ""), parse(video.arena())));
             }
             return new ArenaFile(parse(written.all()), videos);
         } catch (UnrecognizedPropertyException e) {
@@ -91,7 +93,8 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
                     .collect(Collectors.joining(", "));
             throw refusal(file, "unknown key " + e.getPropertyName() + "; known there: " + known, e);
         } catch (JsonProcessingException e) {
-            String line = e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + " ";
+            String line =
+                    e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + " ";
             throw refusal(file, line + "is not as in an arena.yaml, or repeats a name", e);
         } catch (FlowCutException e) {
             throw refusal(file, String.valueOf(e.getMessage()), e);
@@ -110,7 +113,8 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
         List<@Nullable WrittenVideo> entries = new ArrayList<>();
         videos.forEach(video -> entries.add(new WrittenVideo(video.name, video.sha256, video.arena.written())));
         Written written = new Written(all.written(), entries);
-        files.write(file, out -> out.write((HEADING + YAML.writeValueAsString(written)).getBytes(StandardCharsets.UTF_8)));
+        files.write(
+                file, out -> out.write((HEADING + YAML.writeValueAsString(written)).getBytes(StandardCharsets.UTF_8)));
     }
 
     /** @param digest of the video's content; empty where that is not known */

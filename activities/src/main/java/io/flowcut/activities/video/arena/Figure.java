@@ -2,11 +2,11 @@ package io.flowcut.activities.video.arena;
 
 import static io.flowcut.workflows.config.Settings.invalid;
 
-import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.activities.objects.Rle;
 import java.awt.Rectangle;
 import java.awt.Shape;
 import java.awt.geom.Ellipse2D;
@@ -115,11 +115,10 @@ public record Figure(String name, String numbers) {
     public Rle mask(String video, FrameSize size) {
         Shape area = area(video, size);
         Rectangle bounds = area.getBounds().intersection(new Rectangle(size.width(), size.height()));
-        IntPredicate inside =
-                pixel -> {
-int row = pixel / bounds.width;
-return area.contains(bounds.x + pixel % bounds.width + 0.5, bounds.y + row + 0.5);
-};
+        IntPredicate inside = pixel -> {
+            int row = pixel / bounds.width;
+            return area.contains(bounds.x + pixel % bounds.width + 0.5, bounds.y + row + 0.5);
+        };
         return Rle.encode(BinaryMask.where(bounds.width, bounds.height, inside))
                 .placed(bounds.x, bounds.y, size.width(), size.height());
     }

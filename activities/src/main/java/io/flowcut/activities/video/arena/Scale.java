@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record Scale(String text, double length, String unit, double across, double down, boolean saysDirection) {
     /** A number that stands alone, and so may have a decimal comma. */
-    public static final String DECIMAL = "\\d{0,9}[.,]?\\d{1,12}";
+    static final String DECIMAL = "\\d{0,9}[.,]?\\d{1,12}";
 
     private static final String LENGTH = "(?<length>" + DECIMAL + "(?:e-\\d)?) ?(?<unit>\\p{L}+)";
     private static final Pattern OF_PIXELS =
@@ -61,7 +61,7 @@ public record Scale(String text, double length, String unit, double across, doub
     }
 
     /** NaN where a comma may separate thousands; the caller says what its option takes. */
-    public static double decimal(String text) {
+    static double decimal(String text) {
         try {
             return Settings.decimal(text);
         } catch (NumberFormatException e) {

@@ -108,7 +108,9 @@ final class Choices {
 
     private VideoSource.Choice choice(FootageConfig settings, Function<String, Location> place) {
         Map<String, ArtifactRef> masks = new HashMap<>();
-        settings.masks().stream().filter(mask -> !ofRun.arenaFiles().contains(mask)).forEach(mask -> masks.put(mask, stored.computeIfAbsent(place.apply(mask), this::store)));
+        settings.masks().stream()
+                .filter(mask -> !ofRun.arenaFiles().contains(mask))
+                .forEach(mask -> masks.put(mask, stored.computeIfAbsent(place.apply(mask), this::store)));
         return new VideoSource.Choice(settings, masks, /* stack= */ false);
     }
 
