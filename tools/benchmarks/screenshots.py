@@ -115,7 +115,7 @@ def press(page: webdriver.Chrome, words: str) -> None:
 
 
 def drag(page: webdriver.Chrome, start: tuple[float, float], end: tuple[float, float], answer: str = "") -> None:
-    """Drags between two pixels of a frame of the mice, or clicks on one, and types the answer to the page's question."""
+    """Drags between two pixels of a frame of the mice, or clicks on one, and answers the page's question."""
     canvas = page.find_element(By.CSS_SELECTOR, "#canvas:not(.loading)")
     zoom = canvas.size["width"] / 480
     actions = ActionChains(page)

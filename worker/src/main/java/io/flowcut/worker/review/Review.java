@@ -20,6 +20,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -216,7 +217,8 @@ final class Review implements AutoCloseable {
             return new Mask(answer.id(), runs, answer.rough(), 0, /* replaces= */ false);
         }
         TrackEdits edits = video.edits();
-        Optional<Integer> again = edits.markedAgain(answer.frame(), answer.mask());
+        Optional<Integer> again = edits.withExactly(Map.of(answer.frame(), answer.mask()))
+                .or(() -> edits.markedAgain(answer.frame(), answer.mask()));
         int overlaps =
                 again.or(() -> edits.overlapped(answer.frame(), answer.mask())).orElse(0);
         return new Mask(answer.id(), runs, answer.rough(), overlaps, again.isPresent());

@@ -40,7 +40,8 @@ export class Measuring {
     this.#paths.onchange = () => player.redraw();
     const rate = button("#frame-rate", async () => {
       const field = { label: "Frames a second", value: this.arena.frameRate, required: false };
-      const hint = "For example 30, 29.97, or 1/60 for a frame each minute. Leave it empty to use the video's own times.";
+      const hint =
+        "For example 30, 29.97, or 1/60 for a frame each minute. Leave it empty to use the video's own times.";
       const values = await fillIn("At which rate was this recorded?", [field], hint);
       if (values) await this.arena.setFrameRate(values[0]);
     });

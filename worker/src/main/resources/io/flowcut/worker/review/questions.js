@@ -44,7 +44,7 @@ export const choose = (title, text, choices) => show(title, [element("p", text)]
 /**
  * Asks for some values.
  * @param {string} title
- * @param {({label: string} & Record<string, string | boolean>)[]} fields with the properties of their inputs
+ * @param {({label: string} & Record<string, string | boolean | undefined>)[]} fields with the properties of their inputs
  * @param {string} hint
  * @returns {Promise<string[] | undefined>} nothing when the person cancels
  */
