@@ -43,7 +43,7 @@ final class HelpPages {
             "Self-training",
             "--scene --sample --rounds",
             "Part of the video",
-            "--start --end --fps --region --ignore --channel --slice",
+            "--start --end --fps --region --arena --ignore --channel --slice",
             "With --learn-from or --prompts",
             "--add-missing --first-frame --prompts-size --prompts-step --prompts-format",
             "Settings",
