@@ -13,6 +13,7 @@ import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
+import io.flowcut.activities.video.arena.ArenaRegions;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.config.ClassesConfig;
@@ -101,7 +102,9 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
         InputResolver resolver = new InputResolver(storage, config.footage());
         StepProgress counted = progress.counting("videos found", 0);
-        return new Inputs(resolver.resolve(inputs, known, counted::finished), resolver.prompts());
+        ArenaRegions regions = new ArenaRegions(storage, config.footage());
+        List<VideoSource> videos = resolver.resolve(inputs, known, counted::finished);
+        return new Inputs(videos.stream().map(regions::apply).toList(), resolver.prompts());
     }
 
     Found withPrompts(Inputs inputs, PipelineConfig config) {

@@ -9,15 +9,18 @@ import io.flowcut.workflows.video.LabelledFrames;
 import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Goes through the masks of a track, and holds the row of the present one and the sums so far. Lengths are in the video's unit. */
 final class MeasuredTrack {
     final MeasuredVideo video;
     final LabelledTrack track;
-    final List<ZoneVisits> visits;
-    final List<LineCrossings> crossings;
+    private final List<ZoneVisits> visits;
+    private final List<LineCrossings> crossings;
     final RegionVisits regions;
 
     /** Since the frame before; NaN after a gap, in which the object may have taken any way. */
@@ -77,6 +80,25 @@ final class MeasuredTrack {
 
     double area() {
         return now().mask().area() * video.across() * video.down();
+    }
+
+    /** Empty where the arena of this video has no such zone. */
+    Optional<ZoneVisits> visits(String name) {
+        return IntStream.range(0, visits.size())
+                .filter(i -> video.zones().get(i).name().equalsIgnoreCase(name))
+                .mapToObj(visits::get)
+                .findFirst();
+    }
+
+    /** Null where the arena of this video has no line that is crossed in such a direction. */
+    @Nullable
+    Integer crossings(String direction) {
+        return crossings.stream()
+                .flatMap(line -> line.counts().entrySet().stream())
+                .filter(count -> count.getKey().equalsIgnoreCase(direction))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
     }
 
     double score() {
