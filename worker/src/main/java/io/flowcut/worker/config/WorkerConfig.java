@@ -7,7 +7,7 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("worker")
 public record WorkerConfig(
         @Setting(
-                value = "activities that a worker runs at the same time for each task queue; 0 = one per CPU core",
+                value = "activities that a worker runs at the same time for each task queue; 0 = one per CPU core, but beyond 6 only one per 128 MiB of the Java heap",
                 min = 0,
                 max = 256)
         int slots,
@@ -32,9 +32,17 @@ public record WorkerConfig(
         String buildId) {
     public static final WorkerConfig DEFAULT = new WorkerConfig(0, 30, 0, "", "");
 
+    /** A pod without a limit on CPU sees all cores of its node, and has no memory for as many videos. */
+    private static final long HEAP_PER_SLOT = 128L << 20;
+
+    /** What a job offers at its default parallelism. */
+    private static final int SLOTS_IN_ANY_HEAP = 6;
+
     /** The number of slots with 0 resolved on this machine. */
     public int effectiveSlots() {
-        return slots > 0 ? slots : Runtime.getRuntime().availableProcessors();
+        Runtime machine = Runtime.getRuntime();
+        long inHeap = Math.max(SLOTS_IN_ANY_HEAP, machine.maxMemory() / HEAP_PER_SLOT);
+        return slots > 0 ? slots : (int) Math.min(machine.availableProcessors(), inHeap);
     }
 
     /** The memory for frames in bytes, with 0 resolved for this process. */

@@ -38,8 +38,8 @@ public final class FlowCutWorker implements AutoCloseable {
      *
      * @param diskFull is told the message of each step that meets a full disk
      */
-    public FlowCutWorker(WorkflowClient client, WorkerConfig config, Steps steps, Consumer<String> diskFull) {
-        this(client, new QueueWorkers(diskFull), List.of());
+    public FlowCutWorker(TemporalService service, WorkerConfig config, Steps steps, Consumer<String> diskFull) {
+        this(service.client(), new QueueWorkers(service.durable(), diskFull), List.of());
         workers.addTo(factory, config, EnumSet.allOf(WorkerQueue.class), Optional.empty(), steps);
     }
 

@@ -1,5 +1,7 @@
 package io.flowcut.worker.service;
 
+import java.util.function.IntSupplier;
+import io.flowcut.workflows.Capacity;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.observability.AroundActivities;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -58,20 +60,29 @@ final class QueueWorkers extends AroundActivities {
     private static final Pattern FULL = Pattern.compile("(?i)no space left|disk quota exceeded");
 
     private final Consumer<String> diskFull;
+    private final boolean durable;
     private final IdleTimer idle = new IdleTimer();
     private final IdleTimer chunksIdle = new IdleTimer();
     private final List<Worker> workers = new ArrayList<>();
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
 
-    /** @param diskFull is told the message of each activity that meets a full disk, on the activity's thread */
-    QueueWorkers(Consumer<String> diskFull) {
+    private IntSupplier slotsOfAll = () -> 0;
+
+    /**
+     * @param durable whether other workers can join the service, so that jobs follow them
+     * @param diskFull is told the message of each activity that meets a full disk, on the activity's thread
+     */
+    QueueWorkers(boolean durable, Consumer<String> diskFull) {
+        this.durable = durable;
         this.diskFull = diskFull;
     }
 
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        return List.of(this, new NewerWorker());
+        return durable
+                ? List.of(this, new NewerWorker(), Capacity.countedBy(() -> slotsOfAll.getAsInt()))
+                : List.of(this, new NewerWorker());
     }
 
     /**
@@ -86,6 +97,7 @@ final class QueueWorkers extends AroundActivities {
             Set<WorkerQueue> polled,
             Optional<WorkerDeploymentVersion> version,
             Steps steps) {
+        slotsOfAll = new SlotCount(factory.getWorkflowClient(), config.effectiveSlots());
         for (WorkerQueue queue : polled) {
             // A leg of a training takes the whole device, or all cores.
             ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());

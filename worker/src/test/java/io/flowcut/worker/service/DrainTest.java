@@ -141,7 +141,7 @@ class DrainTest {
         });
         WorkerConfig oneAtATime = new WorkerConfig(1, 30, 0, "", "");
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker = new FlowCutWorker(service.client(), oneAtATime, steps.steps(), full -> {})) {
+                FlowCutWorker worker = new FlowCutWorker(service, oneAtATime, steps.steps(), full -> {})) {
             WorkerFactory others = WorkerFactory.newInstance(service.client());
             others.newWorker("test").registerWorkflowImplementationTypes(ChunksImpl.class);
             others.start();
@@ -164,7 +164,7 @@ class DrainTest {
         SlowProbe steps = new SlowProbe(() -> {});
         try (EmbeddedService service = new EmbeddedService();
                 FlowCutWorker worker =
-                        new FlowCutWorker(service.client(), WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
+                        new FlowCutWorker(service, WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
             worker.start();
             VideoWorkflow workflow = service.client()
                     .newWorkflowStub(

@@ -91,11 +91,14 @@ final class ChildVideo {
         return end().orElseThrow();
     }
 
-    /** @param adopts whether it takes any workflow that runs under its id for its own, as an earlier release did */
-    void start(DatasetRequest request, boolean adopts) {
+    /**
+     * @param adopts whether it takes any workflow that runs under its id for its own, as an earlier release did
+     * @param videosLeft as in {@link VideoRequest}
+     */
+    void start(DatasetRequest request, boolean adopts, int videosLeft) {
         paused = false;
         owner = adopts ? Optional.empty() : job();
-        for (Duration pause = GIVING_WAY; !startChild(request); pause = pause.multipliedBy(2)) {
+        for (Duration pause = GIVING_WAY; !startChild(request, videosLeft); pause = pause.multipliedBy(2)) {
             if (adopts) {
                 askToReport();
                 break;
@@ -113,7 +116,7 @@ final class ChildVideo {
     }
 
     /** Starts its workflow; returns false when a running one has its id. */
-    private boolean startChild(DatasetRequest request) {
+    private boolean startChild(DatasetRequest request, int videosLeft) {
         ends.remove(names.videoId());
         Optional<String> dataset = Optional.of(request.name());
         Optional<String> parent = Optional.of(Workflow.getInfo().getWorkflowId());
@@ -125,8 +128,7 @@ final class ChildVideo {
                 attributes,
                 Optional.empty(),
                 0,
-                parent,
-                owner);
+                parent, owner, videosLeft);
         String source = entry.video().uri();
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
                 .setWorkflowId(names.workflowId())

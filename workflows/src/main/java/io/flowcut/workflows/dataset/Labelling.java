@@ -139,6 +139,11 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
                 .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
     }
 
+    /** The videos that this pass has not finished. */
+    int left() {
+        return left;
+    }
+
     /** The next of so many videos that wait in this pass. When the page is used up, another one is read from the store. */
     PlacedVideo take(DatasetRequest request, int waiting) {
         if (page.isEmpty()) {

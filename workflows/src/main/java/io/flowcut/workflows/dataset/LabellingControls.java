@@ -15,7 +15,7 @@ public interface LabellingControls {
     @QueryMethod
     Progress progress();
 
-    /** The videos in work, at most {@code dataset.parallelism}; each can be asked for its own progress. */
+    /** The videos in work, 200 at most; each can be asked for its own progress. */
     @QueryMethod
     List<RunningVideo> runningVideos();
 

@@ -1,5 +1,7 @@
 package io.flowcut.workflows.dataset;
 
+import java.util.function.BooleanSupplier;
+import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -28,7 +30,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * The videos of a dataset that are in work, at most {@code dataset.parallelism} at a time: a VideoWorkflow for each, then
+ * The videos of a dataset that are in work, {@code dataset.parallelism} at a time or as many as the {@link Capacity} asks for: a VideoWorkflow for each, then
  * the export of its masks. A video that fails has a failure as its outcome and stops nothing.
  *
  * <p>Every video reports its end by a signal to the dataset's workflow, whichever of its runs is at work then. So when
@@ -68,11 +70,13 @@ final class VideoWindow {
     private final boolean adopts =
             Workflow.getVersion("no adoption", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
 
+    private final Optional<Capacity> capacity;
     private final Map<Integer, VideoOutcome> outcomes = new TreeMap<>();
     private final Map<Integer, ChildVideo> inWork = new LinkedHashMap<>();
     private final List<Promise<Void>> coroutines = new ArrayList<>();
     private Optional<CancellationScope> scope = Optional.empty();
     private Optional<TemporalFailure> failure = Optional.empty();
+    private int most;
     private int exports;
     private boolean full;
     private boolean closed;
@@ -80,6 +84,8 @@ final class VideoWindow {
     VideoWindow(DatasetRequest request, Labelling workflow) {
         this.request = request;
         this.workflow = workflow;
+        capacity = Capacity.of(request.config());
+        most = Math.min(request.config().dataset().parallelism(), MOST_IN_WORK);
     }
 
     List<RunningVideo> running() {
@@ -105,6 +111,7 @@ final class VideoWindow {
         CancellationScope work = Workflow.newCancellationScope(() -> guard(() -> {
             begin(this::passOnPauses);
             begin(this::watch);
+            capacity.ifPresent(workers -> begin(() -> follow(workers)));
             for (CarriedVideo carried : before) {
                 carried.end().ifPresent(end -> workflow.ends.put(end.videoId(), end));
                 begin(carried.entry(), /* started= */ true);
@@ -144,7 +151,6 @@ final class VideoWindow {
     }
 
     private void beginOthers(int count) {
-        int most = Math.min(request.config().dataset().parallelism(), MOST_IN_WORK);
         for (int waiting = count; waiting > 0; waiting--) {
             Workflow.await(() -> failure.isPresent() || isFull() || (!workflow.paused() && inWork.size() < most));
             if (failure.isPresent() || isFull()) {
@@ -181,7 +187,7 @@ final class VideoWindow {
     private void label(ChildVideo video) {
         for (int attempt = 1; ; attempt++) {
             if (!video.started) {
-                video.start(request, adopts);
+                video.start(request, adopts, capacity.isPresent() ? workflow.left() : 0);
             }
             VideoEnd end = video.awaitEnd();
             if (end.result().isPresent()) {
@@ -236,6 +242,16 @@ final class VideoWindow {
             return failed(video, FailureCause.of(e));
         } finally {
             exports--;
+        }
+    }
+
+    /** Widens and narrows the window with the workers, as long as it could take further videos. */
+    private void follow(Capacity workers) {
+        BooleanSupplier over = () -> closed || isFull() || workflow.left() <= inWork.size();
+        while (!over.getAsBoolean()) {
+            most = Math.min(workers.videos(), MOST_IN_WORK);
+            Workflow.await(Capacity.VALID, over::getAsBoolean);
+            Workflow.await(() -> over.getAsBoolean() || !workflow.paused());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.flowcut.workflows.video;
 
+import java.util.function.IntSupplier;
+import java.util.Optional;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Progress;
@@ -43,6 +45,7 @@ final class ChunkPass {
     private final VideoPlan plan;
     private final Scope scope;
     private final Function<ChunkSearch, ChunksMissing> search;
+    private final Optional<IntSupplier> share;
     private final int first;
     private final Set<Integer> missing = new HashSet<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
@@ -61,6 +64,7 @@ final class ChunkPass {
      * @param view the frames that the chunks are of
      * @param cut how they are cut for this pass
      * @param scope that of the stages which it runs; all chunks have passed the stages before these
+     * @param share how many chunks may be in work now, where the job follows the workers
      */
     ChunkPass(
             StagedWorkflow workflow,
@@ -68,8 +72,10 @@ final class ChunkPass {
             VideoInfo view,
             ChunkConfig cut,
             Scope scope,
-            Function<ChunkSearch, ChunksMissing> search) {
+            Function<ChunkSearch, ChunksMissing> search,
+            Optional<IntSupplier> share) {
         this.workflow = workflow;
+        this.share = share;
         this.cut = cut;
         this.scope = scope;
         this.search = search;
@@ -129,7 +135,8 @@ final class ChunkPass {
                     workflow.show();
                     inWork--;
                 })));
-                Workflow.await(() -> failure != null || inWork < cut.parallelism());
+                int most = mostInWork();
+                Workflow.await(() -> failure != null || inWork < most);
             } else {
                 stored.forEach(step -> note(step.reusing(frames.size())));
                 countPassed(chunk, chunk + 1);
@@ -139,9 +146,17 @@ final class ChunkPass {
         Workflow.await(() -> failure != null || inWork == 0);
     }
 
+    /** A share is never less than the setting, so a short video does not ask for it. */
+    private int mostInWork() {
+        boolean limits = inWork >= cut.parallelism() && next < chunks();
+        return limits && share.isPresent() ? share.get().getAsInt() : cut.parallelism();
+    }
+
     /** Whether the history has room for one more chunk, one more search for missing ones, and the matching. */
     private boolean hasRoom() {
-        return HistoryBudget.allows(HistoryBudget.EVENTS_PER_ACTIVITY * (2 + HostRun.MOST_ACTIVITIES * (inWork + 1)));
+        // Many chunks lie on many hosts, and do not all lose theirs. The same room for each would leave none for work.
+        int each = share.isPresent() ? (int) activities(scope) + 1 : HostRun.MOST_ACTIVITIES;
+        return HistoryBudget.allows(HistoryBudget.EVENTS_PER_ACTIVITY * (2 + each * (inWork + 1)));
     }
 
     /** The first failure ends the others, which then fail as cancelled. */

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.video;
 
+import io.flowcut.workflows.upgrade.Added;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param restarts how often the workflow began from the start again because stored objects were lost
  * @param reportTo id of the workflow that is told how this one ends, if any
  * @param job tells the job that started this workflow from other jobs under the same id; its report repeats it
+ * @param videosLeft the unfinished videos of a job that follows the workers, when this one began; 0 in other jobs
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoRequest(
@@ -25,10 +27,18 @@ public record VideoRequest(
         Optional<VideoCheckpoint> resumeFrom,
         int restarts,
         Optional<String> reportTo,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> job) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> job,
+        @Added int videosLeft) {
+
     public VideoRequest {
         // Earlier releases wrote none.
         job = job == null ? Optional.empty() : job;
+    }
+
+    /** With the parallelism of its settings. */
+    public VideoRequest(VideoSource video, PipelineConfig config, Optional<String> dataset, boolean searchAttributes,
+            Optional<VideoCheckpoint> resumeFrom, int restarts, Optional<String> reportTo, Optional<String> job) {
+        this(video, config, dataset, searchAttributes, resumeFrom, restarts, reportTo, job, 0);
     }
 
     /** The settings of the job as they hold for this video, which may have prompts. */
@@ -44,13 +54,10 @@ public record VideoRequest(
                 dataset,
                 searchAttributes,
                 resumeFrom,
-                restarts,
-                reportTo,
-                job);
-    }
+                restarts, reportTo, job, videosLeft); }
 
     /** The request of the next run of the workflow. */
     VideoRequest next(PipelineConfig other, Optional<VideoCheckpoint> from, int restarted, Optional<String> listener) {
-        return new VideoRequest(video, other, dataset, searchAttributes, from, restarted, listener, job);
+        return new VideoRequest(video, other, dataset, searchAttributes, from, restarted, listener, job, videosLeft);
     }
 }

@@ -1,5 +1,7 @@
 package io.flowcut.workflows.video;
 
+import java.util.function.IntSupplier;
+import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
@@ -26,6 +28,7 @@ class VideoRun {
     final VideoWorkflowImpl workflow;
     final VideoRequest request;
 
+    private final Optional<IntSupplier> share;
     private Optional<VideoPlan> shown = Optional.empty();
     private @Nullable ChunkPass latest;
     private long frames;
@@ -36,6 +39,8 @@ class VideoRun {
     VideoRun(VideoWorkflowImpl workflow, VideoRequest request) {
         this.workflow = workflow;
         this.request = request;
+        Optional<Capacity> capacity = request.videosLeft() > 0 ? Capacity.of(request.config()) : Optional.empty();
+        share = capacity.map(workers -> () -> workers.chunks(request.videosLeft()));
     }
 
     final VideoResult label() {
@@ -176,7 +181,7 @@ class VideoRun {
     private VideoCheckpoint pass(VideoCheckpoint from, Scope scope, IntFunction<ChunkConfig> cut, ChunkPass.Work work) {
         VideoInfo view = view(from.info());
         ChunkPass pass =
-                new ChunkPass(workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from));
+                new ChunkPass(workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from), share);
         latest = pass;
         workflow.show();
         int next = pass.run(work);

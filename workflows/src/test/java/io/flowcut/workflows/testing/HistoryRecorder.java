@@ -1,5 +1,6 @@
 package io.flowcut.workflows.testing;
 
+import io.flowcut.workflows.Capacity;
 import static io.flowcut.workflows.testing.LabellingWorkers.await;
 import static io.flowcut.workflows.testing.LabellingWorkers.config;
 import static io.flowcut.workflows.testing.LabellingWorkers.predicting;
@@ -240,6 +241,16 @@ class HistoryRecorder {
         List<WorkflowExecutionHistory> runs = workers.runs("dataset", first.getRunId());
         write("dataset-hands-over", runs.get(0));
         write("dataset-carried-video", runs.get(1));
+    }
+
+    @Test
+    void datasetThatFollowsTheWorkers() throws IOException {
+        try (TestWorkflowEnvironment environment = LabellingWorkers.environment(Capacity.countedBy(() -> 6))) {
+            LabellingWorkers workers = LabellingWorkers.start(environment, steps.frames("v0", 80));
+            workers.dataset("dataset").labelDataset(request(3, 3, DatasetConfig.DEFAULT));
+            write("dataset-follows-workers", workers.client().fetchHistory("dataset"));
+            write("video-follows-workers", workers.client().fetchHistory("dataset/v0"));
+        }
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.flowcut.workflows.testing;
 
+import java.util.stream.Stream;
+import io.temporal.common.interceptors.WorkerInterceptor;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.config.ChunkConfig;
@@ -98,10 +100,11 @@ public final class LabellingWorkers {
     }
 
     /** A test server whose workflows wait for newer workers, as those of the program do. */
-    public static TestWorkflowEnvironment environment() {
+    public static TestWorkflowEnvironment environment(WorkerInterceptor... more) {
+        WorkerInterceptor[] all = Stream.concat(Stream.of(new NewerWorker()), Stream.of(more)).toArray(WorkerInterceptor[]::new);
         return TestWorkflowEnvironment.newInstance(TestEnvironmentOptions.newBuilder()
                 .setWorkerFactoryOptions(WorkerFactoryOptions.newBuilder()
-                        .setWorkerInterceptors(new NewerWorker())
+                        .setWorkerInterceptors(all)
                         .build())
                 .build());
     }
@@ -187,11 +190,15 @@ public final class LabellingWorkers {
     }
 
     public static DatasetRequest request(int videos, DatasetConfig dataset) {
+        return request(videos, 2, dataset);
+    }
+
+    public static DatasetRequest request(int videos, int chunkParallelism, DatasetConfig dataset) {
         return new DatasetRequest(
                 "set",
                 FakeSteps.ref("manifest"),
                 videos,
-                config(16, 2, dataset),
+                config(16, chunkParallelism, dataset),
                 "file:/out",
                 false,
                 Optional.empty(),

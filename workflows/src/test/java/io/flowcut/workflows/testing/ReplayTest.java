@@ -70,6 +70,12 @@ class ReplayTest {
     }
 
     @Test
+    void aJobThatFollowsTheWorkersReplays() throws IOException {
+        assertReplays("dataset-follows-workers", "dataset");
+        assertReplays("video-follows-workers", "dataset/v0");
+    }
+
+    @Test
     void aVideoThatIsLabelledInPartsReplays() throws IOException {
         assertReplays("video-parts", "video-parts");
     }
