@@ -21,9 +21,9 @@ public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
         return new ActivityStubs<>(type, options.build());
     }
 
-    /** The same with the time that every step of labelling may take. */
+    /** The same for steps that take as long as a video or a job is large. Their heartbeats tell whether they hang. */
     public static <T> ActivityStubs<T> on(String queue, Class<T> type, int heartbeatSeconds) {
-        return on(queue, type, heartbeatSeconds, Duration.ofHours(12));
+        return on(queue, type, heartbeatSeconds, Duration.ofDays(30));
     }
 
     public ActivityStubs<T> with(UnaryOperator<ActivityOptions.Builder> change) {

@@ -81,10 +81,12 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
                 OutputFolder output = new OutputFolder(outputs, request.output());
                 CheckedTracks checked = new CheckedTracks(outputs, request.output(), store, request.outcomes());
                 PackedFolder packed = new PackedFolder(outputs, Location.of(request.output()));
+                DatasetAssembly assembly = new DatasetAssembly(store, names);
                 // A first attempt writes all parts, so that labelling again repairs a damaged one.
-                Set<String> finished = progress.attempt() > 1 ? packed.parts() : Set.of();
-                DatasetResult result =
-                        new DatasetAssembly(store, names).reusing(finished).process(request, output, checked, progress);
+                if (progress.attempt() > 1) {
+                    assembly.reusing(packed.parts()).retrying(progress.task());
+                }
+                DatasetResult result = assembly.process(request, output, checked, progress);
                 if (request.config().dataset().packed()) {
                     packed.removeEarlierLabels();
                 } else {

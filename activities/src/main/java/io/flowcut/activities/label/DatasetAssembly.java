@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -48,16 +49,16 @@ import java.util.concurrent.atomic.LongAdder;
 public final class DatasetAssembly {
     private final ArtifactStore store;
     private final FrameNames names;
-    private final long wholeBytes;
+    private final JsonAssembly.Sizes sizes;
     private final Set<String> finishedParts = new HashSet<>();
+    private Optional<String> retried = Optional.empty();
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
-        this(store, names, VideoParts.EARLIER_HEAP);
+        this(store, names, JsonAssembly.Sizes.STANDARD);
     }
 
-    /** @param wholeBytes the tracks of a video stay whole as long as its masks take no more memory */
-    DatasetAssembly(ArtifactStore store, FrameNames names, long wholeBytes) {
-        this.wholeBytes = wholeBytes;
+    DatasetAssembly(ArtifactStore store, FrameNames names, JsonAssembly.Sizes sizes) {
+ this.sizes = sizes;
         this.store = store;
         this.names = names;
     }
@@ -65,6 +66,12 @@ public final class DatasetAssembly {
     /** Leaves out the parts of the packed layout that have these paths, since they are written already. */
     public DatasetAssembly reusing(Set<String> parts) {
         finishedParts.addAll(parts);
+        return this;
+    }
+
+    /** Makes the JSON files resumable, for a task whose first attempt was lost; the name is the same in all its attempts. */
+    DatasetAssembly retrying(String task) {
+        retried = Optional.of(task);
         return this;
     }
 
@@ -114,7 +121,7 @@ public final class DatasetAssembly {
             labels = request.config().dataset().packed()
                     ? new PackedAssembly(store, names, checked, PackedAssembly.Sizes.STANDARD, progress)
                             .write(header, videos, output, finishedParts, totals)
-                    : new Entries(videos, checked, totals, progress).write(header, output);
+                    : new JsonAssembly(store, names, checked, videos, sizes, progress).write(header, output, retried, totals);
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof IOException ? e : Objects.requireNonNull(e.getCause());
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);
@@ -125,155 +132,5 @@ public final class DatasetAssembly {
         return totals.result(corrected, labels, classes);
     }
 
-    /** Writes the entries of both files. Each lists its videos first, and then their objects. */
-    private final class Entries {
-        private final Iterable<VideoResult> videos;
-        private final CheckedTracks checked;
-        private final DatasetTotals totals;
-        private final StepProgress progress;
-        private final StepProgress written;
-
-        Entries(Iterable<VideoResult> videos, CheckedTracks checked, DatasetTotals totals, StepProgress progress) {
-            this.videos = videos;
-            this.checked = checked;
-            this.totals = totals;
-            this.progress = progress;
-            written = progress.tally("entries written");
-        }
-
-        /** Returns the digest of both files. */
-        String write(LabelHeader header, OutputFolder output) throws IOException {
-            MessageDigest digest = Sha256.begin();
-            try (FileSystem.Draft annotations = output.stage(OutputNames.ANNOTATIONS);
-                    FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
-                writeAnnotations(header.begin("labels", new DigestOutputStream(annotations.stream(), digest)));
-                writeSegments(header.begin("segments", new DigestOutputStream(segments.stream(), digest)));
-                String labels = Sha256.finish(digest);
-                output.deleteSummaryOfOtherLabels(labels);
-                segments.commit();
-                annotations.commit();
-                return labels;
-            }
-        }
-
-        void writeAnnotations(YouTubeVisWriter writer) throws IOException {
-            // Of long videos alone; there may be millions of others.
-            Map<String, List<FrameRange>> parts = new HashMap<>();
-            try (writer) {
-                for (VideoResult video : videos) {
-                    VideoInfo info = video.info();
-                    List<String> files = ComputedList.of(names.of(info), name -> file(video, name));
-                    if (info.frames() <= VideoParts.LONGEST) {
-                        writer.video(info.width(), info.height(), files);
-                    } else {
-                        parts.put(video.videoId(), parts(video));
-                        for (FrameRange part : parts.get(video.videoId())) {
-                            writer.part(
-                                    info.width(), info.height(), files.subList(part.first(), part.end()), part.first());
-                        }
-                    }
-                    written.finished(0);
-                }
-                Set<String> hidden = new HashSet<>();
-                int number = 0;
-                for (VideoResult video : videos) {
-                    VideoInfo info = video.info();
-                    List<FrameRange> ranges =
-                            parts.getOrDefault(video.videoId(), List.of(new FrameRange(0, info.frames())));
-                    int before = number;
-                    VideoTracks.forEach(store, video, progress, track -> {
-                        boolean prompted = info.source().prompts().isPresent();
-                        if (prompted && track.id() > MaskExport.MAX_ID && hidden.add(video.videoId())) {
-                            totals.warnFirst(video.videoId()
-                                    + ": tracks keep the ids of their prompts, and masks/ has no room for those above "
-                                    + MaskExport.MAX_ID);
-                        }
-                        boolean byPerson = checked.isChecked(info, track.id()) || VideoTracks.isGiven(info, track);
-                        writeTrack(track, before, ranges, byPerson, writer);
-                        totals.countTracks(track.className(), 1);
-                        written.finished(0);
-                    });
-                    number += ranges.size();
-                    written.finished(0);
-                }
-            }
-        }
-
-        private List<FrameRange> parts(VideoResult video) {
-            LongAdder bytes = new LongAdder();
-            List<FrameRange> spans = new ArrayList<>();
-            StepProgress read = progress.counting("tracks read", video.trackCount());
-            VideoTracks.forEach(store, video, progress, track -> {
-                spans.add(track.span());
-                track.masks().forEach(mask -> bytes.add(VideoParts.bytes(mask.mask())));
-                read.finished(spans.size());
-            });
-            List<FrameRange> parts = VideoParts.of(video.info().frames(), spans, bytes.sum() > wholeBytes);
-            long cut = spans.stream()
-                    .filter(span -> span.end()
-                            > parts.get(VideoParts.partOf(span.first(), parts)).end())
-                    .count();
-            if (cut > 0) {
-                totals.warnFirst(video.videoId() + ": " + cut + " tracks are in several parts of "
-                        + OutputNames.ANNOTATIONS + "; count only annotations that are not marked \"continued\"");
-            }
-            return parts;
-        }
-
-        void writeSegments(YouTubeVisWriter writer) throws IOException {
-            try (writer) {
-                for (VideoResult video : videos) {
-                    VideoInfo info = video.info();
-                    List<String> frameNames = names.of(info);
-                    try (JsonLines.Reader<Frames> segments = JsonLines.open(store, video.segments(), Frames.class)) {
-                        while (segments.hasNext()) {
-                            List<Integer> frames = segments.next().frames();
-                            List<String> files = frames.stream()
-                                    .map(frame -> file(video, frameNames.get(frame)))
-                                    .toList();
-                            writer.segment(info.width(), info.height(), files, video.videoId(), frames);
-                            written.finished(0);
-                        }
-                    }
-                    written.finished(0);
-                }
-                long segment = 0;
-                for (VideoResult video : videos) {
-                    RecentMasks masks =
-                            new RecentMasks(video.info().width(), video.info().height());
-                    try (JsonLines.Reader<UnparsedSegment> segments =
-                            JsonLines.open(store, video.segments(), UnparsedSegment.class)) {
-                        while (segments.hasNext()) {
-                            writer.objects(++segment, segments.next().parse(masks));
-                            written.finished(0);
-                        }
-                    }
-                    written.finished(0);
-                }
-            }
-        }
-    }
-
-    /** @param before videos of the file before the first part */
-    private static void writeTrack(
-            Track track, int before, List<FrameRange> parts, boolean checked, YouTubeVisWriter writer) {
-        try {
-            for (int next = 0; next < track.masks().size(); ) {
-                int part = VideoParts.partOf(track.masks().get(next).frame(), parts);
-                writer.annotation(before + part + 1L, parts.get(part), track, checked);
-                next = TrackMask.before(track.masks(), parts.get(part).end());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** A stored {@link Segment} without its masks, which take long to read. */
-    @JsonIgnoreProperties(ignoreUnknown = true)
-    private record Frames(List<Integer> frames) {}
-
-    /** As in YouTube-VIS, where every frame is a JPEG in its video's folder. */
-    private static String file(VideoResult video, String frameName) {
-        return video.videoId() + "/" + frameName + ".jpg";
-    }
+    
 }

@@ -80,7 +80,10 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
                 output,
                 name -> Optional.empty(),
                 first,
-                images -> StoredJson.keep(store, key, new Checkpoint(tracks, images)),
+                images -> {
+StoredJson.keep(store, key, new Checkpoint(tracks, images));
+progress.stored();
+},
                 progress);
     }
 

@@ -1,5 +1,9 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.storage.ComputedList;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.Optional;
+import java.util.Set;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -79,13 +83,13 @@ public final class VideoActivitiesImpl implements VideoActivities {
             List<FrameRange> chunks = search.parts()
                     ? work.keys().parts()
                     : search.refined() ? work.keys().windows() : work.keys().chunks();
-            // Side by side, for each question may be a call to an object store.
-            List<Integer> missing = IntStream.range(search.first(), search.end())
-                    .parallel()
-                    .filter(chunk -> !needed.apply(chunks.get(chunk)).allMatch(key -> store.has(key.hex())))
-                    .boxed()
-                    .toList();
-            return new ChunksMissing(missing, work.emptyStats());
+            Set<Integer> missing = new ConcurrentSkipListSet<>();
+            store.forEach(IntStream.range(search.first(), search.end()).boxed().toList(), chunk -> {
+                if (!needed.apply(chunks.get(chunk)).allMatch(key -> store.has(key.hex()))) {
+                    missing.add(chunk);
+                }
+            });
+            return new ChunksMissing(List.copyOf(missing), work.emptyStats());
         });
     }
 
@@ -105,7 +109,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
         }
         VideoWork applying = work.applicable(host, progress);
         List<DeclaredStage> open = applying.stages().stream()
-                .filter(stage -> stage.scope() == Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys))
+                .filter(stage -> stage.scope() == Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys, progress))
                 .map(stage -> new DeclaredStage(stage.name(), stage.queue()))
                 .toList();
         List<VideoPlan.Proposer> proposers = applying.proposers().stream()
@@ -119,11 +123,13 @@ public final class VideoActivitiesImpl implements VideoActivities {
         return new ObjectsFound(shots.starts().stream().map(view::start).toList(), stats, open, proposers);
     }
 
-    private boolean isStored(Stage stage, VideoKeys keys) {
-        return keys.chunks().parallelStream()
-                .allMatch(chunk -> stage.lastResult(keys, chunk)
-                        .filter(key -> store.has(key.hex()))
-                        .isPresent());
+    private boolean isStored(Stage stage, VideoKeys keys, StepProgress progress) {
+        List<Optional<StepKey>> results = ComputedList.of(keys.chunks(), chunk -> stage.lastResult(keys, chunk));
+        if (results.contains(Optional.empty())) {
+            return false;
+        }
+        List<String> all = ComputedList.of(results, key -> key.orElseThrow().hex());
+        return store.countLeading(all, progress.counting("chunks looked up", all.size())::finished) == all.size();
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * replaces an earlier one. Nothing that is held in memory grows with the number of videos.
  */
 public final class Outcomes {
-    private static final int PREFETCHED = 10;
+    private static final int PREFETCHED = 16;
 
     private final StoredPages<VideoOutcome> pages;
 
@@ -68,10 +68,14 @@ public final class Outcomes {
 
     /** The same videos for a reader of their index, tracks and segments, which are fetched for several videos at once. */
     public static Iterable<VideoResult> prefetched(ArtifactStore store, Iterable<VideoResult> videos) {
+        return prefetched(store, videos, video -> List.of(video.info().index(), video.tracks(), video.segments()));
+    }
+
+    /** The same for a reader of only some artifacts of each. */
+    public static Iterable<VideoResult> prefetched(
+            ArtifactStore store, Iterable<VideoResult> videos, Function<VideoResult, List<ArtifactRef>> read) {
         return Iterables.concat(Iterables.transform(Iterables.partition(videos, PREFETCHED), some -> {
-            store.prefetch(some.stream()
-                    .flatMap(video -> Stream.of(video.info().index(), video.tracks(), video.segments()))
-                    .toList());
+            store.prefetch(some.stream().map(read).flatMap(List::stream).toList());
             return some;
         }));
     }

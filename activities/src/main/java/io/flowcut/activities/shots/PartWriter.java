@@ -1,5 +1,8 @@
 package io.flowcut.activities.shots;
 
+import io.flowcut.workflows.video.Bisection;
+import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.RecordStore;
@@ -18,7 +21,11 @@ public final class PartWriter {
     /** Frames of a shot that are looked at together; memory grows with them. */
     private static final int MOST_FRAMES = 240;
 
-    private final RecordStore store;
+    /** So many chunks are all looked up before the work goes on. */
+    private static final int FEW_CHUNKS = 256;
+
+    private final ArtifactStore store;
+    private final StepProgress progress;
     private final Function<FrameRange, StepKey> key;
     private final ListIterator<FrameRange> open;
     private final List<FrameRange> parts;
@@ -31,18 +38,14 @@ public final class PartWriter {
      * @param shots the first frame of each shot
      */
     public PartWriter(
-            RecordStore store,
-            List<FrameRange> chunks,
+            ArtifactStore store, List<FrameRange> chunks,
             Function<FrameRange, StepKey> key,
             List<Integer> shots,
             StepProgress progress) {
         this.store = store;
         this.key = key;
-        int stored = 0;
-        StepProgress looked = progress.counting("chunks looked up", chunks.size());
-        while (stored < chunks.size() && store.has(key.apply(chunks.get(stored)).hex())) {
-            looked.finished(++stored);
-        }
+        this.progress = progress;
+int stored = countStored(ComputedList.of(chunks, chunk -> key.apply(chunk).hex()));
         int frames = chunks.get(chunks.size() - 1).end();
         open = chunks.listIterator(stored);
         missing = stored == chunks.size() ? frames : chunks.get(stored).first();
@@ -52,6 +55,17 @@ public final class PartWriter {
                 .filter(part -> part.end() > missing)
                 .toList();
         done = parts.isEmpty() ? frames : parts.get(0).first();
+    }
+
+    /**
+     * Chunks are stored in order, so bisection finds where the work on a long video was interrupted. It may miss a chunk that the store has lost
+     * since. The reader of that chunk has the video begin again, and then the last chunk is there, and all are looked up.
+     */
+    private int countStored(List<String> keys) {
+        if (keys.size() > FEW_CHUNKS && !store.has(keys.get(keys.size() - 1))) {
+            return Bisection.count(keys.size(), chunk -> store.has(keys.get(chunk)));
+        }
+        return store.countLeading(keys, progress.counting("chunks looked up", keys.size())::finished);
     }
 
     /** @param shots the first frame of each shot of a video of so many frames */
@@ -88,9 +102,8 @@ public final class PartWriter {
             }
             store.write(key.apply(chunk).hex(), out -> {
                 for (int t = 0; t < chunk.size(); t++) {
-                    Records.append(out, found.removeFirst());
-                }
-            });
+                    Records.append(out, found.removeFirst()); } });
+progress.stored();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.StepProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -175,14 +176,7 @@ class DatasetStepsTest {
         assertThat(assemble(outcomes).warnings()).noneMatch(warning -> warning.contains("several parts"));
         assertThat(VisFile.open(out.resolve("annotations.json")).annotations()).hasSameSizeAs(tracks);
 
-        String uri = out.toUri().toString();
-        DatasetResult huge = new DatasetAssembly(
-                        store, video -> new ComputedList<>(video.frames(), i -> "img " + i), 1000)
-                .process(
-                        new AssembleRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
-                        OutputFolder.of(out),
-                        new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
-                        entries -> {});
+        DatasetResult huge = assembleOnce(assembly(), outcomes, entries -> {});
 
         assertThat(huge.warnings()).anyMatch(warning -> warning.startsWith("long: 1 tracks are in several parts"));
         JsonNode annotations =
@@ -194,6 +188,47 @@ class DatasetStepsTest {
         assertThat(read.tracks(read.videos().get(0)))
                 .extracting(LabelledDataset.LabelledTrack::masks)
                 .isEqualTo(tracks.stream().map(Track::masks).toList());
+    }
+
+    @Test
+    void anAssemblyThatIsLostAfterEveryEntryGoesOnThereAndWritesTheSameBytes() {
+        VideoResult empty = result("empty", FRAMES, List.of());
+        VideoResult inParts = result("long", 12_000, List.of(track(1, 3, 4), track(2, 6000, 6001), track(3, 11_999)));
+        ArtifactRef outcomes = record(List.of(ok(0, "a"), outcome(1, empty), outcome(2, inParts), ok(3, "b")));
+        DatasetResult undisturbed = assembleOnce(assembly(), outcomes, entries -> {});
+        StepProgress lostAtTheCheckpoint = new StepProgress() {
+            @Override
+            public void finished(int entries) {}
+
+            @Override
+            public void stored() {
+                throw new CancellationException();
+            }
+        };
+
+        long entries = undisturbed.videos() + undisturbed.tracks() + 2 * undisturbed.segments();
+        for (int loss = 0; loss < entries; loss++) {
+            assertThatThrownBy(() -> assembleOnce(assembly().retrying("task"), outcomes, lostAtTheCheckpoint))
+                    .isInstanceOf(CancellationException.class);
+        }
+
+        assertThat(assembleOnce(assembly().retrying("task"), outcomes, lostAtTheCheckpoint)).isEqualTo(undisturbed);
+        assertThat(assembleOnce(assembly().retrying("another"), outcomes, done -> {})).isEqualTo(undisturbed);
+    }
+
+    /** It cuts tracks where it can, and has a checkpoint before each entry. */
+    private DatasetAssembly assembly() {
+        return new DatasetAssembly(
+                store, video -> new ComputedList<>(video.frames(), i -> "img " + i), new JsonAssembly.Sizes(1000, 0));
+    }
+
+    private DatasetResult assembleOnce(DatasetAssembly assembly, ArtifactRef outcomes, StepProgress progress) {
+        String uri = out.toUri().toString();
+        return assembly.process(
+                new AssembleRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
+                OutputFolder.of(out),
+                new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
+                progress);
     }
 
     private static Track track(int id, int... frames) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.testing;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -37,6 +38,11 @@ public final class MemoryStore extends ArtifactStore {
                 .count();
     }
 
+    /** How often a file was opened or looked at, which is a request in S3. */
+    public int reads() {
+        return files.reads.get();
+    }
+
     /** Forgets an object, as garbage collection does. */
     public void drop(ArtifactRef ref) {
         delete(ref);
@@ -44,6 +50,7 @@ public final class MemoryStore extends ArtifactStore {
 
     private static final class MemoryFiles implements FileSystem {
         private final Map<Location, byte[]> contents = new ConcurrentHashMap<>();
+private final AtomicInteger reads = new AtomicInteger();
 
         private static Entry entry(Location file, byte[] content) {
             return new Entry(file, false, content.length, Instant.now(), "");
@@ -51,6 +58,7 @@ public final class MemoryStore extends ArtifactStore {
 
         @Override
         public Optional<Entry> stat(Location place) {
+reads.incrementAndGet();
             return Optional.ofNullable(contents.get(place)).map(content -> entry(place, content));
         }
 
@@ -70,6 +78,7 @@ public final class MemoryStore extends ArtifactStore {
 
         @Override
         public Optional<InputStream> open(Location file) {
+reads.incrementAndGet();
             return Optional.ofNullable(contents.get(file)).map(ByteArrayInputStream::new);
         }
 

@@ -278,7 +278,10 @@ final class JobObserver {
             JsonNode stats = heartbeat(described, "RunStage", JsonNode.class).orElse(MissingNode.getInstance());
             return stats.path("computed").asLong() + stats.path("reused").asLong();
         }
-        long frames = heartbeat(described, "FindObjects", Long.class).orElse(0L);
+        // Once the step has stored a part, its number is a field of an object.
+        long frames = heartbeat(described, "FindObjects", JsonNode.class)
+                .map(details -> details.isNumber() ? details.asLong() : details.path("frames").asLong())
+                .orElse(0L);
         return frames * (part.totalFrames() - part.frames()) / Math.max(1, 2 * part.totalFrames());
     }
 

@@ -235,9 +235,8 @@ final class RunFolder implements AutoCloseable {
             if (isStaged(OutputNames.ANNOTATIONS)) {
                 checkRoomForSummary();
                 files.delete(root.resolve(OutputNames.SUMMARY));
-                StepProgress moved = progress.tally("files moved");
-                masks.forEach(folder ->
-                        files.replaceFolder(place.resolve(folder), root.resolve(folder), () -> moved.finished(0)));
+                Runnable moved = countingMoves();
+masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder), moved));
                 if (isStaged(OutputNames.SEGMENTS)) {
                     files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
                 }
@@ -245,11 +244,19 @@ final class RunFolder implements AutoCloseable {
                 files.move(place.resolve(OutputNames.ANNOTATIONS), root.resolve(OutputNames.ANNOTATIONS));
             } else if (isStaged(OutputNames.PACKED)) {
                 checkRoomForSummary();
-                StepProgress moved = progress.tally("files moved");
-                packed.publish(new PackedFolder(files, place), () -> moved.finished(0));
+                packed.publish(new PackedFolder(files, place), countingMoves());
             }
             verify(result);
             kept = false;
+        }
+
+        /** No later attempt moves a file again. */
+        private Runnable countingMoves() {
+            StepProgress moved = progress.tally("files moved");
+            return () -> {
+                progress.stored();
+                moved.finished(0);
+            };
         }
 
         /** The report and run.json are written after the labels have moved, when it is too late to keep the earlier output. */

@@ -9,16 +9,16 @@ import java.util.List;
 /** How often activities are tried again. */
 public final class RetryPolicy {
     /**
-     * Attempts that may end with an error: ten span two and a half minutes of waiting, so that a store may be away for a
+     * Attempts in a row that may end with an error and without progress: ten span two and a half minutes of waiting, so that a store may be away for a
      * minute or two. What an activity throws in a later attempt is final.
      */
     public static final int ATTEMPTS_WITH_ERRORS = 10;
 
-    /**
-     * Attempts in all. Most machines that a long step may be taken from before it is done; it bounds how often a step
-     * that kills its process is tried.
-     */
-    private static final int ATTEMPTS = 50;
+    /** Attempts in a row that store nothing. It bounds how often a step that kills its process is tried. */
+    public static final int ATTEMPTS_WITHOUT_PROGRESS = 50;
+
+    /** Attempts in all. Temporal does not know of progress, so the activities keep to the two limits above themselves. */
+    private static final int ATTEMPTS = 1000;
 
     /** Faults of the program itself, which the next attempt repeats. Temporal compares exact class names. */
     private static final List<Class<? extends RuntimeException>> PROGRAM_FAULTS = List.of(

@@ -34,7 +34,7 @@ final class HostRun {
     /** Activities of a chunk whose host is lost once; of one that is lost more often there are few. */
     static final int MOST_ACTIVITIES = 7;
 
-    /** How often a chunk is begun: one that ends every host is to blame itself. */
+    /** How often in a row a chunk is begun without progress: one that ends every host is to blame itself. */
     private static final int MOST_STARTS = 10;
 
     /** Losses that do not count against a stage on the whole video. It bounds the history. */
@@ -137,6 +137,7 @@ final class HostRun {
     private void run(Runnable steps, Predicate<ActivityFailure> again, Consumer<StepStats> noted) {
         int maxPreemptions = chunk.config().chunk().maxPreemptions();
         int excused = 0;
+int inARow = 0;
         for (int start = 1; ; start++) {
             workflow.awaitRunning();
             lastResort = maxPreemptions > 0 && start > maxPreemptions;
@@ -152,8 +153,16 @@ final class HostRun {
                 long frames = GpuUse.of(lost, chunk.config()).lost();
                 Workflow.getMetricsScope().counter("flowcut_frames_lost").inc(frames);
                 CancellationScope.throwCanceled();
-                excused += resumes && excused < MOST_EXCUSED && isExcused(e) ? 1 : 0;
-                if (start - excused == MOST_STARTS || !again.test(e) || (start == MOST_STARTS && countsEveryLoss())) {
+                if (resumes && excused < MOST_EXCUSED && isExcused(e)) {
+                    excused++;
+                    inARow = hasStored(e) ? 0 : inARow;
+                } else {
+                    inARow++;
+                }
+                if (inARow == MOST_STARTS
+                        || !again.test(e)
+                        || (start - excused == MOST_STARTS && isBefore("losses in a row"))
+                        || (start == MOST_STARTS && isBefore("losses with progress"))) {
                     throw e;
                 }
             }
@@ -162,13 +171,16 @@ final class HostRun {
 
     /** The step is not to blame when its worker was told to stop, or when it stored a further part before the loss. */
     static boolean isExcused(ActivityFailure loss) {
-        return is(loss, RetryPolicy.WORKER_STOPPING)
-                || lastHeartbeat(loss, Reached.class).filter(Reached::stored).isPresent();
+        return is(loss, RetryPolicy.WORKER_STOPPING) || hasStored(loss);
     }
 
-    /** As earlier releases did, whose histories replay. */
-    private static boolean countsEveryLoss() {
-        return Workflow.getVersion("losses with progress", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
+    private static boolean hasStored(ActivityFailure loss) {
+        return lastHeartbeat(loss, Reached.class).filter(Reached::stored).isPresent();
+    }
+
+    /** Whether the history is of an earlier release, which counted more losses. */
+    private static boolean isBefore(String change) {
+        return Workflow.getVersion(change, Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
     }
 
     private void runOnHost(List<Stage> stages) {

@@ -20,18 +20,22 @@ public final class ActivityBoundary {
     /** Runs the work of the activity of this thread. */
     public static <T> T call(Function<? super ActivityHeartbeat, T> work) {
         ActivityExecutionContext context = Activity.getExecutionContext();
-        // Temporal's test environment counts from 0.
-        int attempt = Math.max(1, context.getInfo().getAttempt());
-        try (ActivityHeartbeat heartbeat = new ActivityHeartbeat(context)) {
+        ActivityHeartbeat heartbeat = new ActivityHeartbeat(context);
+        try (heartbeat) {
+            if (heartbeat.attemptSinceProgress() > RetryPolicy.ATTEMPTS_WITHOUT_PROGRESS) {
+                throw ApplicationFailure.newNonRetryableFailure(
+                        "the step lost its worker " + RetryPolicy.ATTEMPTS_WITHOUT_PROGRESS
+                                + " times without progress; it may need more memory, or a worker that lives longer",
+                        "WorkersLost");
+            }
             return SignOfLife.watching(heartbeat::alive, () -> work.apply(heartbeat));
         } catch (FlowCutException e) {
-            throw ErrorType.toFailure(e, attempt);
+            throw ErrorType.toFailure(e, heartbeat.attemptSinceProgress());
         } catch (OutOfMemoryError e) {
             throw ErrorType.toFailure(
-                    new FlowCutException(ErrorType.OUT_OF_MEMORY, "out of memory: " + e.getMessage(), e), attempt);
-        } catch (LinkageError e) {
+                    new FlowCutException(ErrorType.OUT_OF_MEMORY, "out of memory: " + e.getMessage(), e), heartbeat.attemptSinceProgress()); } catch (LinkageError e) {
             // Of a library that is loaded where it is first used.
-            throw ErrorType.toFailure(NativeLibraries.failure("a library", e), attempt);
+            throw ErrorType.toFailure(NativeLibraries.failure("a library", e));
         } catch (StepStoppedException e) {
             if (e.reason() == StepStoppedException.Reason.DRAINING) {
                 throw workerStopping();
@@ -46,7 +50,7 @@ public final class ActivityBoundary {
                     .setType(e.getClass().getName())
                     .setMessage(e.toString())
                     .setCause(e)
-                    .setNonRetryable(attempt >= RetryPolicy.ATTEMPTS_WITH_ERRORS)
+                    .setNonRetryable(heartbeat.attemptSinceProgress() >= RetryPolicy.ATTEMPTS_WITH_ERRORS)
                     .build();
         }
     }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.step;
 
+import java.util.Map;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.flowcut.activities.base.storage.SignOfLife;
@@ -36,11 +37,18 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     private Object lastDetails;
     private volatile long lastNanos = System.nanoTime();
     private volatile boolean stored;
+
+/** The last attempt that has stored a part of the result; 0 if none has. */
+private volatile int storedIn;
+
     private boolean cancellable = true;
 
     public ActivityHeartbeat(ActivityExecutionContext context) {
         this.context = context;
         lastDetails = context.getHeartbeatDetails(Object.class).orElse(0);
+        if (lastDetails instanceof Map<?, ?> earlier && earlier.get("storedIn") instanceof Integer attempt) {
+            storedIn = attempt;
+        }
         repeats = REPEATER.scheduleWithFixedDelay(
                 this::repeat, REPEAT.toMillis(), REPEAT.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -77,20 +85,34 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         report(soFar);
     }
 
-    /** One JSON object, which reads as either. By {@code stored} the workflow knows that a lost attempt made progress. */
-    record Both(
-            @JsonUnwrapped StepStats stats,
-            @JsonUnwrapped Work work,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stored) {}
+    /** One JSON object, which reads as either. */
+    record Both(@JsonUnwrapped StepStats stats, @JsonUnwrapped Work work) {}
+
+    /**
+     * The details of a step that has stored a part of its result, which still read as they would alone.
+     *
+     * @param stored tells the workflow that this attempt has made progress
+     * @param storedIn tells later attempts which one did so last
+     */
+    private record Marked(@JsonUnwrapped Object details, boolean stored, int storedIn) {}
+
+    /** A number alone has no room for the marks. */
+    private record Frames(Number frames) {}
 
     @Override
     public void done(StepStats soFar, Work meanwhile) {
-        report(new Both(soFar, meanwhile, stored));
+        report(new Both(soFar, meanwhile));
     }
 
     @Override
     public void stored() {
+        storedIn = attempt();
         stored = true;
+    }
+
+    /** Which attempt this is since the last one that made progress, from 1. Only these count against a step. */
+    int attemptSinceProgress() {
+        return Math.max(1, attempt() - storedIn);
     }
 
     @Override
@@ -105,9 +127,11 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
      */
     public synchronized void report(Object details) {
         alive();
-        lastDetails = details;
+        lastDetails = storedIn == 0
+                ? details
+                : new Marked(details instanceof Number frames ? new Frames(frames) : details, stored, storedIn);
         try {
-            context.heartbeat(details);
+            context.heartbeat(lastDetails);
         } catch (ActivityCanceledException e) {
             if (cancellable) {
                 throw new StepStoppedException(StepStoppedException.Reason.CANCELLED, e);

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.step;
 
+import io.flowcut.workflows.video.Bisection;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
@@ -15,13 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Records of a step over a whole video, from its chunks; one chunk is open at a time. Not thread-safe. */
 public final class ChunkedRecords implements AutoCloseable {
-    private static final int MOST_AHEAD = 8;
+    
 
     private final RecordStore store;
     private final List<FrameRange> chunks;
     private final List<StepKey> keys;
-    private final Deque<Supplier<Optional<InputStream>>> ahead = new ArrayDeque<>();
-    private int opened;
+    private final Supplier<Optional<InputStream>> contents;
     private int next;
     private @Nullable Records open;
     private int left;
@@ -37,15 +37,14 @@ public final class ChunkedRecords implements AutoCloseable {
         this.store = store;
         this.chunks = ComputedList.of(chunks, frames);
         keys = ComputedList.of(chunks, key);
-        while (this.chunks.get(next).end() <= first) {
-            next++;
-        }
+        next = Bisection.count(chunks.size(), i -> this.chunks.get(i).end() <= first);
         skipped = first - this.chunks.get(next).first();
+contents = store.inOrder(ComputedList.of(keys.subList(next, keys.size()), StepKey::hex));
     }
 
     public byte[] next() {
         if (open == null) {
-            open = openNext();
+            open = Records.of(store, keys.get(next), contents.get());
             left = chunks.get(next++).size();
         }
         for (; skipped > 0; skipped--, left--) {
@@ -58,16 +57,7 @@ public final class ChunkedRecords implements AutoCloseable {
         return record;
     }
 
-    private Records openNext() {
-        if (ahead.isEmpty()) {
-            // Many readers want only a chunk or two, so it looks ahead by half of what was read.
-            int end = Math.min(keys.size(), next + Math.max(1, Math.min(MOST_AHEAD, opened / 2)));
-            ahead.addAll(store.openAhead(
-                    keys.subList(next, end).stream().map(StepKey::hex).toList()));
-        }
-        opened++;
-        return Records.of(store, keys.get(next), ahead.removeFirst().get());
-    }
+    
 
     @Override
     public void close() {

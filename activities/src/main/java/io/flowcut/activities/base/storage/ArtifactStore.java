@@ -1,5 +1,8 @@
 package io.flowcut.activities.base.storage;
 
+import java.util.function.IntConsumer;
+import java.util.function.Consumer;
+import java.util.Collection;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.ArtifactRef;
@@ -42,7 +45,9 @@ public class ArtifactStore implements RecordStore {
     /** Media type of what steps make of chunks. */
     public static final String RECORDS = "application/vnd.flowcut.frame-records";
 
-    private static final Logger LOG = LoggerFactory.getLogger(ArtifactStore.class);
+    private static final int MOST_LOOKED_UP = 256;
+
+private static final Logger LOG = LoggerFactory.getLogger(ArtifactStore.class);
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9]{2}[A-Za-z0-9._-]{0,180}");
 
     private final FileSystem files;
@@ -236,24 +241,50 @@ public class ArtifactStore implements RecordStore {
     /** The same for many keys at once. It lacks those that {@link #find} does not find. */
     public Map<String, ArtifactRef> findAll(List<String> keys) {
         Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
-        Parallel.forEach(root, new LinkedHashSet<>(keys), key -> find(key).ifPresent(ref -> found.put(key, ref)));
+        forEach(new LinkedHashSet<>(keys), key -> find(key).ifPresent(ref -> found.put(key, ref)));
         return found;
     }
 
-    @Override
-    public List<Supplier<Optional<InputStream>>> openAhead(List<String> keys) {
-        if (root.path().isPresent()) {
-            return RecordStore.super.openAhead(keys);
+    /** The same with half the requests: it does not ask whether the objects are still there. */
+    public Map<String, ArtifactRef> links(List<String> keys) {
+        Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
+        forEach(new LinkedHashSet<>(keys), key -> readLink(keyFile(key)).ifPresent(ref -> found.put(key, ref)));
+        return found;
+    }
+
+    /**
+     * How many keys at the start of a list have a result. It asks for more at a time the more it has found.
+     *
+     * @param progress is told that number so far
+     */
+    public int countLeading(List<String> keys, IntConsumer progress) {
+        int count = 0;
+        while (count < keys.size()) {
+            int end = Math.min(keys.size(), count + Math.min(count + 1, MOST_LOOKED_UP));
+            List<String> next = List.copyOf(keys.subList(count, end));
+            Map<String, ArtifactRef> found = findAll(next);
+            count += (int) next.stream().takeWhile(found::containsKey).count();
+            progress.accept(count);
+            if (count < end) {
+                break;
+            }
         }
-        Map<String, ArtifactRef> found = findAll(keys);
-        prefetch(List.copyOf(found.values()));
-        return ComputedList.of(
-                keys, key -> () -> Optional.ofNullable(found.get(key)).map(this::open));
+        return count;
+    }
+
+    @Override
+    public Supplier<Optional<InputStream>> inOrder(List<String> keys) {
+        return root.path().isPresent() ? RecordStore.super.inOrder(keys) : new DistantRecords(this, keys);
+    }
+
+    /** Does something that calls the store for each item, for many at once where it lies in S3. */
+    public <T> void forEach(Collection<T> items, Consumer<T> action) {
+        Parallel.forEach(root, items, action);
     }
 
     /** Runs calls to the store that do not depend on each other, all at once where it lies in S3. */
     public void together(Runnable... calls) {
-        Parallel.forEach(root, List.of(calls), Runnable::run);
+        forEach(List.of(calls), Runnable::run);
     }
 
     /** Empty when there is none, or a damaged one, which means to compute again. */

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import java.util.Iterator;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.InputStream;
 import java.util.List;
@@ -17,9 +18,10 @@ public interface RecordStore {
     /** Opens what is under the key; it can be read to its end even when it is removed meanwhile. */
     Optional<InputStream> open(String key);
 
-    /** For each key, what opens it. A distant store asks for all of them now. */
-    default List<Supplier<Optional<InputStream>>> openAhead(List<String> keys) {
-        return ComputedList.of(keys, key -> () -> open(key));
+    /** Opens what is under the next of these keys with each call. A distant store reads ahead. */
+    default Supplier<Optional<InputStream>> inOrder(List<String> keys) {
+        Iterator<String> rest = keys.iterator();
+        return () -> open(rest.next());
     }
 
     /** Forgets what is under the key, if anything. */

@@ -1,5 +1,11 @@
 package io.flowcut.activities.base.storage;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Iterator;
+import com.google.common.collect.PeekingIterator;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
@@ -98,36 +104,51 @@ final class S3Files implements FileSystem {
 
     @Override
     public void list(Location folder, Consumer<Entry> found) {
-        show(folder, "/", found);
+        entries(folder, "/").forEachRemaining(found);
     }
 
     @Override
     public void walk(Location folder, Consumer<Entry> found) {
-        show(folder, null, found);
+        entries(folder, null).forEachRemaining(found);
     }
 
     /** @param delimiter makes one entry of each folder below; null for all files in them */
-    private void show(Location folder, @Nullable String delimiter, Consumer<Entry> found) {
-        int prefix = prefix(folder).length();
-        try {
-            for (var page : client.listObjectsV2Paginator(
-                    listing(folder).delimiter(delimiter).build())) {
-                for (S3Object object : page.contents()) {
-                    // Some tools keep an empty object for a folder itself.
-                    if (object.key().length() > prefix) {
-                        Location file = folder.resolve(object.key().substring(prefix));
-                        found.accept(new Entry(
-                                file, /* folder= */ false, object.size(), object.lastModified(), object.eTag()));
-                    }
-                }
-                for (CommonPrefix below : page.commonPrefixes()) {
-                    String key = below.prefix();
-                    found.accept(folderEntry(folder.resolve(key.substring(prefix, key.length() - 1))));
+    private Iterator<Entry> entries(Location folder, @Nullable String delimiter) {
+        Iterator<ListObjectsV2Response> pages = client.listObjectsV2Paginator(
+                        listing(folder).delimiter(delimiter).build())
+                .iterator();
+        return Iterators.concat(new Iterator<Iterator<Entry>>() {
+            @Override
+            public boolean hasNext() {
+                return pages.hasNext();
+            }
+
+            @Override
+            public Iterator<Entry> next() {
+                try {
+                    return entriesOf(pages.next(), folder).iterator();
+                } catch (SdkException e) {
+                    throw S3Connection.failure(folder, e);
                 }
             }
-        } catch (SdkException e) {
-            throw S3Connection.failure(folder, e);
+        });
+    }
+
+    private static List<Entry> entriesOf(ListObjectsV2Response page, Location folder) {
+        int prefix = prefix(folder).length();
+        List<Entry> entries = new ArrayList<>();
+        for (S3Object object : page.contents()) {
+            // Some tools keep an empty object for a folder itself.
+            if (object.key().length() > prefix) {
+                Location file = folder.resolve(object.key().substring(prefix));
+                entries.add(new Entry(file, /* folder= */ false, object.size(), object.lastModified(), object.eTag()));
+            }
         }
+        for (CommonPrefix below : page.commonPrefixes()) {
+            String key = below.prefix();
+            entries.add(folderEntry(folder.resolve(key.substring(prefix, key.length() - 1))));
+        }
+        return entries;
     }
 
     @Override
@@ -264,33 +285,67 @@ final class S3Files implements FileSystem {
         delete(from);
     }
 
-    /** {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. */
+    /**
+     * {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. S3 lists keys in order, so both folders are
+     * gone through side by side, and memory holds a page of each.
+     */
     @Override
     public void replaceFolder(Location from, Location to, Runnable moved) {
-
-        Map<String, String> others = new HashMap<>();
-        walk(to, entry -> others.put(entry.location().in(to), entry.stamp()));
-        boolean any = forEachPage(from, page -> {
+        Iterator<List<Entry>> pages = pages(from);
+        PeekingIterator<Entry> targets = Iterators.peekingIterator(entries(to, null));
+        while (pages.hasNext()) {
+            List<Entry> page = pages.next();
+            Map<String, Entry> sources = Maps.uniqueIndex(page, source -> source.location().in(from));
+            String last = page.get(page.size() - 1).location().in(from);
             Map<Entry, String> there = new ConcurrentHashMap<>();
-            page.forEach(source -> there.put(
-                    source, Objects.toString(others.remove(source.location().in(from)), "")));
-            // Under SSE-KMS a copy has another ETag than its source, and only a receipt tells that it was made.
-            if (!there.containsValue("") && object(receipt(from, page, there)).isPresent()) {
-                return;
+            page.forEach(source -> there.put(source, ""));
+            List<Location> others = new ArrayList<>();
+            while (targets.hasNext() && !(pages.hasNext() && isAfter(targets.peek().location().in(to), last))) {
+                Entry target = targets.next();
+                Entry source = sources.get(target.location().in(to));
+                if (source == null) {
+                    others.add(target.location());
+                } else {
+                    there.put(source, target.stamp());
+                }
+                if (others.size() == PAGE) {
+                    deleteWithoutSource(others, from, to);
+                    others.clear();
+                }
             }
-            List<Entry> missing = page.stream()
-                    .filter(source -> !Objects.equals(source.stamp(), there.get(source)))
-                    .toList();
-            Parallel.forEach(to, missing, source -> {
-                there.put(source, copy(source, to.resolve(source.location().in(from))));
-                moved.run();
-            });
-            if (page.size() == PAGE) {
-                write(receipt(from, page, there), out -> {});
+            copyPage(page, there, from, to, moved);
+            deleteWithoutSource(others, from, to);
+        }
+    }
+
+    private static boolean isAfter(String key, String other) {
+        return Arrays.compareUnsigned(key.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8)) > 0;
+    }
+
+    /** Each is asked for, since a service that lists in another order must not cost a file. */
+    private void deleteWithoutSource(List<Location> targets, Location from, Location to) {
+        Parallel.forEach(to, targets, target -> {
+            if (object(from.resolve(target.in(to))).isEmpty()) {
+                deleteOne(target);
             }
         });
-        if (any) {
-            delete(Collections2.transform(others.keySet(), to::resolve));
+    }
+
+    /** @param there for each source, the ETag of the file in its place; empty where there is none */
+    private void copyPage(List<Entry> page, Map<Entry, String> there, Location from, Location to, Runnable moved) {
+        List<Entry> missing = page.stream()
+                .filter(source -> !Objects.equals(source.stamp(), there.get(source)))
+                .toList();
+        // Under SSE-KMS a copy has another ETag than its source, and only a receipt tells that it was made.
+        if (missing.isEmpty() || (!there.containsValue("") && object(receipt(from, page, there)).isPresent())) {
+            return;
+        }
+        Parallel.forEach(to, missing, source -> {
+            there.put(source, copy(source, to.resolve(source.location().in(from))));
+            moved.run();
+        });
+        if (page.size() == PAGE) {
+            write(receipt(from, page, there), out -> {});
         }
     }
 
@@ -303,20 +358,8 @@ final class S3Files implements FileSystem {
         return from.parent().resolve(RECEIPTS).resolve(digest.hex());
     }
 
-    /** Returns whether there are any files below the folder. */
-    private boolean forEachPage(Location folder, Consumer<List<Entry>> action) {
-        List<Entry> page = new ArrayList<>();
-        walk(folder, file -> {
-            if (page.size() == PAGE) {
-                action.accept(page);
-                page.clear();
-            }
-            page.add(file);
-        });
-        if (!page.isEmpty()) {
-            action.accept(page);
-        }
-        return !page.isEmpty();
+    private Iterator<List<Entry>> pages(Location folder) {
+        return Iterators.partition(entries(folder, null), PAGE);
     }
 
     /** {@inheritDoc} One at a time: many services refuse the call for many, or want another checksum than AWS. */
@@ -338,7 +381,7 @@ final class S3Files implements FileSystem {
 
     @Override
     public void deleteAll(Location folder) {
-        forEachPage(folder, page -> delete(ComputedList.of(page, Entry::location)));
+        pages(folder).forEachRemaining(page -> delete(ComputedList.of(page, Entry::location)));
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.flowcut.activities.base.step;
 
+import io.temporal.activity.ActivityInfo;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,7 +46,12 @@ class ActivityHeartbeatTest {
         Work work = new Work("calls of the network", 7, 0);
         DataConverter converter = DefaultDataConverter.STANDARD_INSTANCE;
 
-        Optional<Payloads> sent = converter.toPayloads(new ActivityHeartbeat.Both(stats, work, true));
+        List<Object> details = new CopyOnWriteArrayList<>();
+        try (ActivityHeartbeat heartbeat = new ActivityHeartbeat(attempt(1, Optional.empty(), details))) {
+            heartbeat.stored();
+            heartbeat.done(stats, work);
+        }
+        Optional<Payloads> sent = converter.toPayloads(details.get(details.size() - 1));
 
         assertThat(converter.fromPayloads(0, sent, Map.class, Map.class).get("stored"))
                 .isEqualTo(true);
@@ -50,6 +59,42 @@ class ActivityHeartbeatTest {
         assertThat(converter.fromPayloads(0, sent, StepStats.class, StepStats.class))
                 .isEqualTo(stats);
         assertThat(converter.fromPayloads(0, sent, Work.class, Work.class)).isEqualTo(work);
+    }
+
+    /** @param earlier the last heartbeat of the attempts before */
+    private static ActivityExecutionContext attempt(int number, Optional<Object> earlier, List<Object> sent) {
+        ClassLoader loader = ActivityHeartbeatTest.class.getClassLoader();
+        Object info = Proxy.newProxyInstance(loader, new Class<?>[] {ActivityInfo.class}, (proxy, method, none) -> number);
+        return (ActivityExecutionContext) Proxy.newProxyInstance(
+                loader,
+                new Class<?>[] {ActivityExecutionContext.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getInfo" -> info;
+                    case "getHeartbeatDetails" -> earlier;
+                    default -> sent.add(arguments[0]);
+                });
+    }
+
+    @Test
+    void onlyTheAttemptsSinceTheLastStoredPartCount() {
+        DataConverter converter = DefaultDataConverter.STANDARD_INSTANCE;
+        Optional<Object> last = Optional.empty();
+        List<Integer> counted = new ArrayList<>();
+        for (int number = 1; number <= 6; number++) {
+            List<Object> sent = new CopyOnWriteArrayList<>();
+            try (ActivityHeartbeat heartbeat = new ActivityHeartbeat(attempt(number, last, sent))) {
+                counted.add(heartbeat.attemptSinceProgress());
+                if (number == 3) {
+                    heartbeat.stored();
+                }
+                heartbeat.finished(7);
+            }
+            Optional<Payloads> heard = converter.toPayloads(sent.get(sent.size() - 1));
+            last = Optional.of(converter.fromPayloads(0, heard, Object.class, Object.class));
+        }
+
+        assertThat(counted).containsExactly(1, 2, 3, 1, 2, 3);
+        assertThat(last).contains(Map.of("frames", 7, "stored", false, "storedIn", 3));
     }
 
     @Test
