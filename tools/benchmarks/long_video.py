@@ -20,9 +20,9 @@ from measure import Cost, flowcut
 FORMATS = {"coco": "json", "ytvis": "json", "cvat": "zip"}
 
 
-def film(path: pathlib.Path, frames: int, width: int, height: int, repeat: int) -> None:
+def film(path: pathlib.Path, frames: int, width: int, height: int, repeat: int, seed: int = 0) -> None:
     writer = cv2.VideoWriter(str(path), cv2.VideoWriter.fourcc(*"mp4v"), 25, (width, height))
-    skin = texture(2, width, height, (200, 90, 60))
+    skin = texture(2 + seed, width, height, (200, 90, 60))
     for frame, (image, _) in enumerate(scene(frames // repeat, width, height, 1)):
         x = round(width * (0.5 + 0.3 * math.sin(frame / 15)))
         mask = np.zeros((height, width), np.uint8)

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import resource
 import subprocess
 import sys
 import time
@@ -26,9 +27,12 @@ def flowcut(*arguments: object) -> Cost:
         _, status, used = os.wait4(process.pid, 0)
     if status != 0:
         sys.exit(f"failed: {' '.join(command)}")
-    # Linux counts kibibytes, and macOS bytes.
-    peak = used.ru_maxrss / (2**20 if sys.platform == "darwin" else 2**10)
-    return Cost(time.monotonic() - start, used.ru_utime + used.ru_stime, peak)
+    return Cost(time.monotonic() - start, used.ru_utime + used.ru_stime, mebibytes(used))
+
+
+def mebibytes(used: resource.struct_rusage) -> float:
+    """The peak of the resident memory. Linux counts kibibytes, and macOS bytes."""
+    return used.ru_maxrss / (2**20 if sys.platform == "darwin" else 2**10)
 
 
 def result(*arguments: object) -> dict[str, Any]:

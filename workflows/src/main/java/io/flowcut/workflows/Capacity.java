@@ -31,7 +31,8 @@ public final class Capacity {
     /** The most that {@code chunk.parallelism} allows. */
     private static final int MOST_CHUNKS = 64;
 
-    private static final WorkflowLocal<Optional<IntSupplier>> COUNTER = WorkflowLocal.withCachedInitial(Optional::empty);
+    private static final WorkflowLocal<Optional<IntSupplier>> COUNTER =
+            WorkflowLocal.withCachedInitial(Optional::empty);
 
     private int offered;
     private long expiresMillis;
@@ -41,7 +42,7 @@ public final class Capacity {
     /**
      * Makes the jobs of a worker follow the workers of its service.
      *
-     * @param slots counts the activities that all of them can run at a time; it returns within seconds, and does not throw
+     * @param slots gives the activities that all of them can run at a time, without waiting
      */
     public static WorkerInterceptor countedBy(IntSupplier slots) {
         return new WorkerInterceptorBase() {

@@ -1,46 +1,26 @@
 package io.flowcut.activities.label;
 
-import java.util.Optional;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.ComputedList;
-import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.JsonLines;
-import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.activities.formats.export.YouTubeVisWriter;
-import io.flowcut.activities.objects.RecentMasks;
-import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
-import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.Naming;
-import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Puts the labels together from the artifacts of all videos, one video at a time: annotations.json and segments.json, or the
@@ -58,7 +38,7 @@ public final class DatasetAssembly {
     }
 
     DatasetAssembly(ArtifactStore store, FrameNames names, JsonAssembly.Sizes sizes) {
- this.sizes = sizes;
+        this.sizes = sizes;
         this.store = store;
         this.names = names;
     }
@@ -121,7 +101,8 @@ public final class DatasetAssembly {
             labels = request.config().dataset().packed()
                     ? new PackedAssembly(store, names, checked, PackedAssembly.Sizes.STANDARD, progress)
                             .write(header, videos, output, finishedParts, totals)
-                    : new JsonAssembly(store, names, checked, videos, sizes, progress).write(header, output, retried, totals);
+                    : new JsonAssembly(store, names, checked, videos, sizes, progress)
+                            .write(header, output, retried, totals);
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof IOException ? e : Objects.requireNonNull(e.getCause());
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);
@@ -131,6 +112,4 @@ public final class DatasetAssembly {
                 .write(store);
         return totals.result(corrected, labels, classes);
     }
-
-    
 }

@@ -36,7 +36,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -263,8 +262,10 @@ final class JsonAssembly {
                         > parts.get(VideoParts.partOf(span.first(), parts)).end())
                 .count();
         if (cut > 0) {
-            warn(result, cut + " tracks are in several parts of " + OutputNames.ANNOTATIONS
-                    + "; count only annotations that are not marked \"continued\"");
+            warn(
+                    result,
+                    cut + " tracks are in several parts of " + OutputNames.ANNOTATIONS
+                            + "; count only annotations that are not marked \"continued\"");
         }
         return parts;
     }
@@ -289,7 +290,10 @@ final class JsonAssembly {
     private void writeTrack(VideoResult result, Track track, YouTubeVisWriter writer) throws IOException {
         VideoInfo info = result.info();
         if (info.source().prompts().isPresent() && track.id() > MaskExport.MAX_ID) {
-            warn(result, "tracks keep the ids of their prompts, and masks/ has no room for those above " + MaskExport.MAX_ID);
+            warn(
+                    result,
+                    "tracks keep the ids of their prompts, and masks/ has no room for those above "
+                            + MaskExport.MAX_ID);
         }
         boolean byPerson = checked.isChecked(info, track.id()) || VideoTracks.isGiven(info, track);
         List<FrameRange> parts = parts(result);

@@ -81,9 +81,9 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
                 name -> Optional.empty(),
                 first,
                 images -> {
-StoredJson.keep(store, key, new Checkpoint(tracks, images));
-progress.stored();
-},
+                    StoredJson.keep(store, key, new Checkpoint(tracks, images));
+                    progress.stored();
+                },
                 progress);
     }
 

@@ -76,7 +76,7 @@ record PackedAssembly(
                 String name = String.format(Locale.ROOT, "%05d-%s", number, key.substring(0, KEY_DIGITS));
                 written = writeBatch(batch, new TableWriter.Target(output, name, sizes.rows(), finished), entries);
                 StoredJson.keep(store, key, written);
-progress.stored();
+                progress.stored();
             }
             parts.addAll(written.parts());
             described.addAll(written.videos());

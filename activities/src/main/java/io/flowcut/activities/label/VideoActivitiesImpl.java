@@ -1,12 +1,9 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.base.storage.ComputedList;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.Optional;
-import java.util.Set;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.doubts.DoubtFinder;
 import io.flowcut.activities.propose.Proposers;
@@ -35,6 +32,9 @@ import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -109,7 +109,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
         }
         VideoWork applying = work.applicable(host, progress);
         List<DeclaredStage> open = applying.stages().stream()
-                .filter(stage -> stage.scope() == Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys, progress))
+                .filter(stage ->
+                        stage.scope() == Scope.VIDEO && !stage.is(Step.OBJECTS) && !isStored(stage, keys, progress))
                 .map(stage -> new DeclaredStage(stage.name(), stage.queue()))
                 .toList();
         List<VideoPlan.Proposer> proposers = applying.proposers().stream()

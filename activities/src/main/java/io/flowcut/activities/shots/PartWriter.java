@@ -1,12 +1,11 @@
 package io.flowcut.activities.shots;
 
-import io.flowcut.workflows.video.Bisection;
-import io.flowcut.activities.base.storage.ComputedList;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.RecordStore;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,14 +37,16 @@ public final class PartWriter {
      * @param shots the first frame of each shot
      */
     public PartWriter(
-            ArtifactStore store, List<FrameRange> chunks,
+            ArtifactStore store,
+            List<FrameRange> chunks,
             Function<FrameRange, StepKey> key,
             List<Integer> shots,
             StepProgress progress) {
         this.store = store;
         this.key = key;
         this.progress = progress;
-int stored = countStored(ComputedList.of(chunks, chunk -> key.apply(chunk).hex()));
+        int stored =
+                countStored(ComputedList.of(chunks, chunk -> key.apply(chunk).hex()));
         int frames = chunks.get(chunks.size() - 1).end();
         open = chunks.listIterator(stored);
         missing = stored == chunks.size() ? frames : chunks.get(stored).first();
@@ -102,8 +103,10 @@ int stored = countStored(ComputedList.of(chunks, chunk -> key.apply(chunk).hex()
             }
             store.write(key.apply(chunk).hex(), out -> {
                 for (int t = 0; t < chunk.size(); t++) {
-                    Records.append(out, found.removeFirst()); } });
-progress.stored();
+                    Records.append(out, found.removeFirst());
+                }
+            });
+            progress.stored();
         }
     }
 }

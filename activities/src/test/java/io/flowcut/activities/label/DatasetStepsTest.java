@@ -1,12 +1,12 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.base.step.StepProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.step.FakeProgress;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
@@ -212,8 +212,10 @@ class DatasetStepsTest {
                     .isInstanceOf(CancellationException.class);
         }
 
-        assertThat(assembleOnce(assembly().retrying("task"), outcomes, lostAtTheCheckpoint)).isEqualTo(undisturbed);
-        assertThat(assembleOnce(assembly().retrying("another"), outcomes, done -> {})).isEqualTo(undisturbed);
+        assertThat(assembleOnce(assembly().retrying("task"), outcomes, lostAtTheCheckpoint))
+                .isEqualTo(undisturbed);
+        assertThat(assembleOnce(assembly().retrying("another"), outcomes, done -> {}))
+                .isEqualTo(undisturbed);
     }
 
     /** It cuts tracks where it can, and has a checkpoint before each entry. */

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class PartWriterTest {
     private static final int FRAMES = 4800;
-    private static final List<FrameRange> CHUNKS = new ComputedList<>(FRAMES / 16, i -> FrameRange.ofChunk(i, 16, FRAMES));
+    private static final List<FrameRange> CHUNKS =
+            new ComputedList<>(FRAMES / 16, i -> FrameRange.ofChunk(i, 16, FRAMES));
 
     private final MemoryStore store = new MemoryStore();
 
@@ -29,7 +30,9 @@ class PartWriterTest {
     private void write(int parts, int bytes) {
         PartWriter writer = writer();
         for (FrameRange part : writer.parts().subList(0, parts)) {
-            writer.add(new ComputedList<>(part.size(), t -> ByteBuffer.allocate(bytes).putInt(part.first() + t).array()));
+            writer.add(new ComputedList<>(
+                    part.size(),
+                    t -> ByteBuffer.allocate(bytes).putInt(part.first() + t).array()));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.flowcut.activities.testing;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -16,6 +15,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** An artifact store in memory, for tests of what writes to one. */
@@ -50,7 +50,7 @@ public final class MemoryStore extends ArtifactStore {
 
     private static final class MemoryFiles implements FileSystem {
         private final Map<Location, byte[]> contents = new ConcurrentHashMap<>();
-private final AtomicInteger reads = new AtomicInteger();
+        private final AtomicInteger reads = new AtomicInteger();
 
         private static Entry entry(Location file, byte[] content) {
             return new Entry(file, false, content.length, Instant.now(), "");
@@ -58,7 +58,7 @@ private final AtomicInteger reads = new AtomicInteger();
 
         @Override
         public Optional<Entry> stat(Location place) {
-reads.incrementAndGet();
+            reads.incrementAndGet();
             return Optional.ofNullable(contents.get(place)).map(content -> entry(place, content));
         }
 
@@ -78,7 +78,7 @@ reads.incrementAndGet();
 
         @Override
         public Optional<InputStream> open(Location file) {
-reads.incrementAndGet();
+            reads.incrementAndGet();
             return Optional.ofNullable(contents.get(file)).map(ByteArrayInputStream::new);
         }
 

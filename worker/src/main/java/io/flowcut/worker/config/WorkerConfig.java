@@ -7,7 +7,8 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("worker")
 public record WorkerConfig(
         @Setting(
-                value = "activities that a worker runs at the same time for each task queue; 0 = one per CPU core, but beyond 6 only one per 128 MiB of the Java heap",
+                value =
+                        "activities that a worker runs at the same time for each task queue; 0 = one per CPU core, but beyond 6 only one per 128 MiB of the Java heap",
                 min = 0,
                 max = 256)
         int slots,

@@ -280,7 +280,9 @@ final class JobObserver {
         }
         // Once the step has stored a part, its number is a field of an object.
         long frames = heartbeat(described, "FindObjects", JsonNode.class)
-                .map(details -> details.isNumber() ? details.asLong() : details.path("frames").asLong())
+                .map(details -> details.isNumber()
+                        ? details.asLong()
+                        : details.path("frames").asLong())
                 .orElse(0L);
         return frames * (part.totalFrames() - part.frames()) / Math.max(1, 2 * part.totalFrames());
     }

@@ -236,7 +236,7 @@ final class RunFolder implements AutoCloseable {
                 checkRoomForSummary();
                 files.delete(root.resolve(OutputNames.SUMMARY));
                 Runnable moved = countingMoves();
-masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder), moved));
+                masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder), moved));
                 if (isStaged(OutputNames.SEGMENTS)) {
                     files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
                 }

@@ -1,10 +1,9 @@
 package io.flowcut.worker.service;
 
-import java.util.function.IntSupplier;
-import io.flowcut.workflows.Capacity;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.observability.AroundActivities;
 import io.flowcut.worker.service.Pipeline.Steps;
+import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
@@ -61,13 +60,12 @@ final class QueueWorkers extends AroundActivities {
 
     private final Consumer<String> diskFull;
     private final boolean durable;
+    private final SlotCount slotsOfAll = new SlotCount();
     private final IdleTimer idle = new IdleTimer();
     private final IdleTimer chunksIdle = new IdleTimer();
     private final List<Worker> workers = new ArrayList<>();
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
-
-    private IntSupplier slotsOfAll = () -> 0;
 
     /**
      * @param durable whether other workers can join the service, so that jobs follow them
@@ -81,7 +79,7 @@ final class QueueWorkers extends AroundActivities {
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
         return durable
-                ? List.of(this, new NewerWorker(), Capacity.countedBy(() -> slotsOfAll.getAsInt()))
+                ? List.of(this, new NewerWorker(), Capacity.countedBy(slotsOfAll::last))
                 : List.of(this, new NewerWorker());
     }
 
@@ -97,7 +95,9 @@ final class QueueWorkers extends AroundActivities {
             Set<WorkerQueue> polled,
             Optional<WorkerDeploymentVersion> version,
             Steps steps) {
-        slotsOfAll = new SlotCount(factory.getWorkflowClient(), config.effectiveSlots());
+        if (durable && polled.contains(WorkerQueue.CPU)) {
+            slotsOfAll.follow(factory, config.effectiveSlots());
+        }
         for (WorkerQueue queue : polled) {
             // A leg of a training takes the whole device, or all cores.
             ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());

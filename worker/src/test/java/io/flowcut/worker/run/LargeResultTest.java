@@ -5,49 +5,63 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.StoredJson;
-import io.flowcut.activities.corrections.Corrections;
-import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.label.DatasetActivitiesImpl;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.LocalStorage;
-import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.report.HtmlReport;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.demo.DemoClip;
+import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.dataset.DatasetActivities;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The end of a run of very many videos: run.json lists all of them, and nothing in memory grows with their number. 1,500
- * of them by default; the property flowcut.result.videos sets another number.
+ * What a job of very many clips does outside their workflows, on generated results: listing, assembly, publishing, run.json and the report. The
+ * properties flowcut.result.videos and flowcut.result.layout set another size than 1,100 clips, and another layout than packed.
  */
+@Tag("slow")
 class LargeResultTest {
-    private static final int VIDEOS = Integer.getInteger("flowcut.result.videos", 1_500);
+    private static final int VIDEOS = Integer.getInteger("flowcut.result.videos", 1_100);
+    private static final String LAYOUT = System.getProperty("flowcut.result.layout", "packed");
+    private static final int SIDE = 64;
 
     /** What DatasetWorkflow records at a time. */
     private static final int BATCH = 50;
@@ -55,98 +69,101 @@ class LargeResultTest {
     @TempDir
     Path folder;
 
-    /** One black picture. */
-    private static final class BlackFrame implements FrameSource {
-        @Override
-        public RgbImage read(int index) {
-            return new RgbImage(4, 4, new byte[48]);
-        }
-
-        @Override
-        public String name(int index) {
-            return "00000";
-        }
-
-        @Override
-        public void close() {}
+    /** A result of two frames with one track, for any video of the job. */
+    private Function<VideoSource, VideoResult> results(Storage storage) throws IOException {
+        DemoClipFolder clip = new DemoClipFolder(folder.resolve("clip"));
+        clip.write(new DemoClip(new DemoClip.Options(1, 2, 1, SIDE, SIDE)));
+        String frames = clip.frames().toUri().toString();
+        VideoInfo info = new VideoProber(storage).probe(new VideoSource("clip", frames, Optional.empty()), done -> {});
+        Rle mask = Rle.full(10, 10).placed(20, 20, SIDE, SIDE);
+        Track track = new Track(1, 0.9, List.of(new TrackMask(0, mask, 0.9), new TrackMask(1, mask, 0.9)));
+        Segment segment =
+                new Segment(List.of(0, 1), List.of(new Segment.SegmentObject(0.9, List.of(mask, mask), null)));
+        ArtifactRef tracks = JsonLines.store(storage.artifacts(), List.of(track));
+        ArtifactRef segments = JsonLines.store(storage.artifacts(), List.of(segment));
+        List<StepStats> stats = Stream.of("probe", "flow", "tokens", "objects", "crf", "matching", "export")
+                .map(step -> new StepStats(step, 2, 0, 0.5))
+                .toList();
+        return listed -> {
+            VideoSource source = new VideoSource(listed.videoId(), frames, Optional.empty());
+            VideoInfo own = new VideoInfo(source, info.digest(), 2, SIDE, SIDE, info.index(), List.of());
+            return new VideoResult(own, tracks, tracks, segments, 2, 1, 1, stats, List.of(0), Optional.empty());
+        };
     }
 
-    private static ArtifactRef outcomes(ArtifactStore store) {
-        ArtifactRef tracks = JsonLines.store(store, List.of());
-        ArtifactRef index = StoredJson.write(
-                store, new VideoIndex.Folder(List.of(new VideoIndex.Frame("00000.png", "0".repeat(64))), null));
-        Outcomes outcomes = new Outcomes(store);
+    private ArtifactRef outcomes(Storage storage, DatasetRequest request) throws IOException {
+        List<VideoSource> listed = new ArrayList<>();
+        Preparation.forEachVideo(storage, request, listed::add);
+        Function<VideoSource, VideoResult> results = results(storage);
+        Outcomes outcomes = new Outcomes(storage.artifacts());
         Optional<ArtifactRef> root = Optional.empty();
-        for (int first = 0; first < VIDEOS; first += BATCH) {
-            List<VideoOutcome> batch = new ArrayList<>();
-            for (int i = first; i < Math.min(first + BATCH, VIDEOS); i++) {
-                VideoSource source = new VideoSource("video-" + i, "file:/videos/video-" + i, Optional.empty());
-                VideoInfo info = new VideoInfo(source, "0".repeat(64), 1, 4, 4, index, List.of());
-                VideoResult result = new VideoResult(
-                        info,
-                        tracks,
-                        tracks,
-                        tracks,
-                        0,
-                        0,
-                        0,
-                        List.of(new StepStats("flow", 1, 0, 0.5)),
-                        List.of(0),
-                        Optional.empty());
-                batch.add(new VideoOutcome(i, Optional.of(result), Optional.empty()));
-            }
+        for (int first = 0; first < listed.size(); first += BATCH) {
+            List<VideoOutcome> batch = IntStream.range(first, Math.min(first + BATCH, listed.size()))
+                    .mapToObj(i -> new VideoOutcome(i, Optional.of(results.apply(listed.get(i))), Optional.empty()))
+                    .toList();
             root = Optional.of(outcomes.append(new OutcomesRequest(root, batch)));
         }
         return root.orElseThrow();
     }
 
     @Test
-    void runJsonListsAllVideosAndTheReportTheFirst() throws Exception {
-        ArtifactStore store = new FileArtifactStore(folder.resolve("store"));
-        ArtifactRef root = outcomes(store);
-        Files.createDirectories(folder.resolve("out"));
-        for (String labels : List.of("annotations.json", "segments.json")) {
-            Files.writeString(folder.resolve("out").resolve(labels), "{}");
+    void allClipsAreListedAndPublishedAndTheReportShowsTheFirst() throws Exception {
+        Path clips = Files.createDirectory(folder.resolve("clips"));
+        for (int i = 0; i < VIDEOS; i++) {
+            Files.createFile(clips.resolve("video-" + i + ".mp4"));
         }
-        DatasetResult result = new DatasetResult(
-                root, "0".repeat(64), VIDEOS, 0, VIDEOS, 0, 0, 0, List.of(), List.of(), List.of(), Optional.empty());
-        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
-        long start = System.nanoTime();
-        heap().forEach(MemoryPoolMXBean::resetPeakUsage);
-        try (Storage storage = new LocalStorage(store);
-                RunFolder out = RunFolder.open(folder.resolve("out").toString(), config.storage());
-                RunFolder.Staging staging = out.stage(storage)) {
-            SummaryWriter summaries = new SummaryWriter(staging, "large", config, "motion");
-            Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
-            RunSummary summary = summaries.build(result, Instant.now(), Instant.now());
-            new HtmlReport(info -> new BlackFrame(), id -> Corrections.NONE, done -> {})
-                    .write(out.local(), summary, labelled, store);
-            summaries.writeWithoutReport(result, summary);
+        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of("dataset.layout=" + LAYOUT));
+        Path out = folder.resolve("out");
+        LabelJob job = new LabelJob(List.of(clips.toString()), "large");
+        try (Storage storage = new LocalStorage(new FileArtifactStore(folder.resolve("store")));
+                RunFolder run = RunFolder.open(out.toString(), config.storage());
+                RunFolder.Staging staging = run.stage(storage)) {
+            Preparation preparation = new Preparation(storage, false, done -> {}, note -> {});
+            DatasetRequest request =
+                    measure("listing", () -> preparation.request(job, config.pipeline(), staging.uri(), any -> {}));
+            measure("the state of the inputs", () -> InputState.of(request, storage));
+            ArtifactRef outcomes = measure("recording the outcomes", () -> outcomes(storage, request));
+            DatasetResult result = measure("assembly", () -> assemble(storage, request, outcomes));
+            measure("publishing and the report", () -> {
+                staging.publish(result);
+                return new SummaryWriter(staging, request, config).write(result, Instant.now(), Instant.now());
+            });
+            assertThat(result.masks()).isEqualTo(2L * VIDEOS);
+            assertThat(measure("reading run.json", () -> LabelRun.find(storage.files(), run.root())))
+                    .hasValueSatisfying(read -> assertThat(read.videos()).hasSize(VIDEOS));
         }
-        long peak =
-                heap().stream().mapToLong(pool -> pool.getPeakUsage().getUsed()).sum();
-        double seconds = (System.nanoTime() - start) * 1e-9;
-        Path json = folder.resolve("out/run.json");
-        Path report = folder.resolve("out/report.html");
-        System.out.printf(
-                Locale.ROOT,
-                "result: %d videos in %.0f s; run.json %d bytes, report.html %d bytes; heap at its peak %d MiB%n",
-                VIDEOS,
-                seconds,
-                Files.size(json),
-                Files.size(report),
-                peak >> 20);
 
-        assertThat(videos(json)).isEqualTo(VIDEOS);
-        String page = Files.readString(report);
+        assertThat(videos(out.resolve("run.json"))).isEqualTo(VIDEOS);
+        String page = Files.readString(out.resolve("report.html"));
         assertThat(page).contains("the first 1000 of " + VIDEOS + " videos are listed; run.json lists all");
         assertThat(page).contains("\"videoId\":\"video-999\"").doesNotContain("\"videoId\":\"video-1000\"");
     }
 
-    private static List<MemoryPoolMXBean> heap() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .toList();
+    private static DatasetResult assemble(Storage storage, DatasetRequest request, ArtifactRef outcomes) {
+        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        try (Activities steps =
+                new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files()))) {
+            return steps.stub(DatasetActivities.class)
+                    .assemble(new AssembleRequest(request.name(), outcomes, request.config(), request.output()));
+        }
+    }
+
+    /** Prints what a step has cost, for whoever runs this at a large size. */
+    private static <T> T measure(String step, Callable<T> work) throws Exception {
+        Duration before = cpuTime();
+        T result = work.call();
+        System.out.printf(
+                Locale.ROOT,
+                "%d clips, %s: %.1f CPU-seconds in a heap of %d MiB%n",
+                VIDEOS,
+                step,
+                cpuTime().minus(before).toMillis() / 1e3,
+                Runtime.getRuntime().maxMemory() >> 20);
+        return result;
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
     /** Counts the videos of run.json, and checks that they are whole and in order. */

@@ -163,8 +163,7 @@ class DrainTest {
     void aStepInWorkIsFinishedAndNotGivenToAnotherWorker() throws Exception {
         SlowProbe steps = new SlowProbe(() -> {});
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker =
-                        new FlowCutWorker(service, WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
+                FlowCutWorker worker = new FlowCutWorker(service, WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
             worker.start();
             VideoWorkflow workflow = service.client()
                     .newWorkflowStub(

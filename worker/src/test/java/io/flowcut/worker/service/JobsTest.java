@@ -16,6 +16,8 @@ import io.flowcut.workflows.api.LabelVideos;
 import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.api.query.v1.WorkflowQuery;
+import io.temporal.api.taskqueue.v1.TaskQueue;
+import io.temporal.api.workflowservice.v1.PollActivityTaskQueueRequest;
 import io.temporal.api.workflowservice.v1.QueryWorkflowRequest;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
@@ -87,6 +89,35 @@ class JobsTest {
             Cluster.Run second = cluster.run("temporal", "init");
             assertThat(second.exitCode()).as(second.err()).isZero();
             assertThat(second.out()).contains("all search attributes are there already");
+        }
+    }
+
+    @Test
+    void aJobWithTheDefaultParallelismOffersWorkForAllWorkersThatTemporalLists() throws Exception {
+        Path videos = videos(4, 2);
+        WorkflowClient client = server.client();
+        try (Cluster cluster = new Cluster(server, folder)) {
+            for (String identity : List.of("one", "another")) {
+                var poll = PollActivityTaskQueueRequest.newBuilder()
+                        .setNamespace("default")
+                        .setTaskQueue(TaskQueue.newBuilder().setName(TaskQueues.GPU))
+                        .setIdentity(identity);
+                var unused = client.getWorkflowServiceStubs().futureStub().pollActivityTaskQueue(poll.build());
+            }
+            cluster.worker("--queues", "cpu");
+
+            String job = cluster.run(
+                            "submit", videos.toString(), "--out", cluster.out().toString())
+                    .lastLine();
+
+            assertThat(cluster.result(job).exitCode()).isZero();
+            assertThat(client.fetchHistory(job).getEvents().stream()
+                            .takeWhile(event -> !event.hasWorkflowExecutionSignaledEventAttributes())
+                            .filter(HistoryEvent::hasStartChildWorkflowExecutionInitiatedEventAttributes))
+                    .as("videos begun before the first has ended")
+                    .hasSize(4);
+        } finally {
+            client.getWorkflowServiceStubs().shutdownNow();
         }
     }
 

@@ -14,7 +14,11 @@ public record ChunkConfig(
                 max = 1000)
         int frames,
 
-        @Setting(value = "chunks of one video that are processed at the same time; see dataset.parallelism for more on a Temporal service", min = 1, max = 64)
+        @Setting(
+                value =
+                        "chunks of one video that are processed at the same time; see dataset.parallelism for more on a Temporal service",
+                min = 1,
+                max = 64)
         int parallelism,
 
         @Setting(

@@ -13,7 +13,8 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("dataset")
 public record DatasetConfig(
         @Setting(
-                value = "videos of one job that are processed at the same time; values above 200 count as 200. On a Temporal service, both this and chunk.parallelism grow with the workers unless one of them differs from its default",
+                value =
+                        "videos of one job that are processed at the same time; values above 200 count as 200. On a Temporal service, both this and chunk.parallelism grow with the workers unless one of them differs from its default",
                 min = 1,
                 max = 1000)
         int parallelism,

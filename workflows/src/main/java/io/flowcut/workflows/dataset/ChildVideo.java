@@ -128,7 +128,9 @@ final class ChildVideo {
                 attributes,
                 Optional.empty(),
                 0,
-                parent, owner, videosLeft);
+                parent,
+                owner,
+                videosLeft);
         String source = entry.video().uri();
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
                 .setWorkflowId(names.workflowId())

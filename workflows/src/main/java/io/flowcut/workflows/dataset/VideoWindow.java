@@ -1,6 +1,5 @@
 package io.flowcut.workflows.dataset;
 
-import java.util.function.BooleanSupplier;
 import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 

@@ -1,7 +1,5 @@
 package io.flowcut.workflows.video;
 
-import java.util.function.IntSupplier;
-import java.util.Optional;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Progress;
@@ -25,9 +23,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -137,7 +137,7 @@ final class HostRun {
     private void run(Runnable steps, Predicate<ActivityFailure> again, Consumer<StepStats> noted) {
         int maxPreemptions = chunk.config().chunk().maxPreemptions();
         int excused = 0;
-int inARow = 0;
+        int inARow = 0;
         for (int start = 1; ; start++) {
             workflow.awaitRunning();
             lastResort = maxPreemptions > 0 && start > maxPreemptions;

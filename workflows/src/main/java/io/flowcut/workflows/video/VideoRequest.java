@@ -1,9 +1,9 @@
 package io.flowcut.workflows.video;
 
-import io.flowcut.workflows.upgrade.Added;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import java.util.Optional;
 
@@ -36,8 +36,15 @@ public record VideoRequest(
     }
 
     /** With the parallelism of its settings. */
-    public VideoRequest(VideoSource video, PipelineConfig config, Optional<String> dataset, boolean searchAttributes,
-            Optional<VideoCheckpoint> resumeFrom, int restarts, Optional<String> reportTo, Optional<String> job) {
+    public VideoRequest(
+            VideoSource video,
+            PipelineConfig config,
+            Optional<String> dataset,
+            boolean searchAttributes,
+            Optional<VideoCheckpoint> resumeFrom,
+            int restarts,
+            Optional<String> reportTo,
+            Optional<String> job) {
         this(video, config, dataset, searchAttributes, resumeFrom, restarts, reportTo, job, 0);
     }
 
@@ -54,7 +61,11 @@ public record VideoRequest(
                 dataset,
                 searchAttributes,
                 resumeFrom,
-                restarts, reportTo, job, videosLeft); }
+                restarts,
+                reportTo,
+                job,
+                videosLeft);
+    }
 
     /** The request of the next run of the workflow. */
     VideoRequest next(PipelineConfig other, Optional<VideoCheckpoint> from, int restarted, Optional<String> listener) {

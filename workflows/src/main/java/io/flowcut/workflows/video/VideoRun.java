@@ -1,8 +1,7 @@
 package io.flowcut.workflows.video;
 
-import java.util.function.IntSupplier;
-import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.ActivityStubs;
+import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkConfig;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Probes a video, asks for its plan, and runs that. {@link ReleasedRun} overrides what earlier releases did in another way. */
@@ -180,8 +180,8 @@ class VideoRun {
     /** Takes all chunks through the stages of a scope, or continues as new when the history is full. */
     private VideoCheckpoint pass(VideoCheckpoint from, Scope scope, IntFunction<ChunkConfig> cut, ChunkPass.Work work) {
         VideoInfo view = view(from.info());
-        ChunkPass pass =
-                new ChunkPass(workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from), share);
+        ChunkPass pass = new ChunkPass(
+                workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from), share);
         latest = pass;
         workflow.show();
         int next = pass.run(work);

@@ -1,12 +1,12 @@
 package io.flowcut.workflows.testing;
 
-import io.flowcut.workflows.Capacity;
 import static io.flowcut.workflows.testing.LabellingWorkers.await;
 import static io.flowcut.workflows.testing.LabellingWorkers.config;
 import static io.flowcut.workflows.testing.LabellingWorkers.predicting;
 import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 
+import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FixedConfig;

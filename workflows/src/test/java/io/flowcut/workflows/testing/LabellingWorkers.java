@@ -1,7 +1,5 @@
 package io.flowcut.workflows.testing;
 
-import java.util.stream.Stream;
-import io.temporal.common.interceptors.WorkerInterceptor;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.config.ChunkConfig;
@@ -24,6 +22,7 @@ import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.common.WorkflowExecutionHistory;
+import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.testing.TestEnvironmentOptions;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.WorkflowReplayer;
@@ -35,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The workflows and faked activities on the two task queues of a test server. */
 public final class LabellingWorkers {
@@ -101,7 +101,8 @@ public final class LabellingWorkers {
 
     /** A test server whose workflows wait for newer workers, as those of the program do. */
     public static TestWorkflowEnvironment environment(WorkerInterceptor... more) {
-        WorkerInterceptor[] all = Stream.concat(Stream.of(new NewerWorker()), Stream.of(more)).toArray(WorkerInterceptor[]::new);
+        WorkerInterceptor[] all =
+                Stream.concat(Stream.of(new NewerWorker()), Stream.of(more)).toArray(WorkerInterceptor[]::new);
         return TestWorkflowEnvironment.newInstance(TestEnvironmentOptions.newBuilder()
                 .setWorkerFactoryOptions(WorkerFactoryOptions.newBuilder()
                         .setWorkerInterceptors(all)

@@ -73,7 +73,7 @@ public class PayloadTypesTest {
             // Only in the workflow of a video, which workers of other versions leave alone.
             "VideoCheckpoint.planned",
             "VideoCheckpoint.inParts",
-"VideoRequest.videosLeft",
+            "VideoRequest.videosLeft",
             "VideoActivities$ChunkSearch.parts",
             "VideoActivities$ObjectsFound.proposers",
             "VideoActivities$ChunksMissing.better",

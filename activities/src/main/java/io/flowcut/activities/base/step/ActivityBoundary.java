@@ -33,7 +33,9 @@ public final class ActivityBoundary {
             throw ErrorType.toFailure(e, heartbeat.attemptSinceProgress());
         } catch (OutOfMemoryError e) {
             throw ErrorType.toFailure(
-                    new FlowCutException(ErrorType.OUT_OF_MEMORY, "out of memory: " + e.getMessage(), e), heartbeat.attemptSinceProgress()); } catch (LinkageError e) {
+                    new FlowCutException(ErrorType.OUT_OF_MEMORY, "out of memory: " + e.getMessage(), e),
+                    heartbeat.attemptSinceProgress());
+        } catch (LinkageError e) {
             // Of a library that is loaded where it is first used.
             throw ErrorType.toFailure(NativeLibraries.failure("a library", e));
         } catch (StepStoppedException e) {

@@ -1,7 +1,5 @@
 package io.flowcut.activities.base.step;
 
-import java.util.Map;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.video.StepStats;
@@ -10,6 +8,7 @@ import io.temporal.client.ActivityCanceledException;
 import io.temporal.client.ActivityCompletionException;
 import io.temporal.client.ActivityWorkerShutdownException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -38,8 +37,8 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     private volatile long lastNanos = System.nanoTime();
     private volatile boolean stored;
 
-/** The last attempt that has stored a part of the result; 0 if none has. */
-private volatile int storedIn;
+    /** The last attempt that has stored a part of the result; 0 if none has. */
+    private volatile int storedIn;
 
     private boolean cancellable = true;
 
@@ -86,7 +85,8 @@ private volatile int storedIn;
     }
 
     /** One JSON object, which reads as either. */
-    record Both(@JsonUnwrapped StepStats stats, @JsonUnwrapped Work work) {}
+    record Both(
+            @JsonUnwrapped StepStats stats, @JsonUnwrapped Work work) {}
 
     /**
      * The details of a step that has stored a part of its result, which still read as they would alone.

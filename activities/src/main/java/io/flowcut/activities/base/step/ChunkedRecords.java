@@ -1,13 +1,11 @@
 package io.flowcut.activities.base.step;
 
-import io.flowcut.workflows.video.Bisection;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
 import java.io.InputStream;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Records of a step over a whole video, from its chunks; one chunk is open at a time. Not thread-safe. */
 public final class ChunkedRecords implements AutoCloseable {
-    
 
     private final RecordStore store;
     private final List<FrameRange> chunks;
@@ -39,7 +36,7 @@ public final class ChunkedRecords implements AutoCloseable {
         keys = ComputedList.of(chunks, key);
         next = Bisection.count(chunks.size(), i -> this.chunks.get(i).end() <= first);
         skipped = first - this.chunks.get(next).first();
-contents = store.inOrder(ComputedList.of(keys.subList(next, keys.size()), StepKey::hex));
+        contents = store.inOrder(ComputedList.of(keys.subList(next, keys.size()), StepKey::hex));
     }
 
     public byte[] next() {
@@ -56,8 +53,6 @@ contents = store.inOrder(ComputedList.of(keys.subList(next, keys.size()), StepKe
         }
         return record;
     }
-
-    
 
     @Override
     public void close() {

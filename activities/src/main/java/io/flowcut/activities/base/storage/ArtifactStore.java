@@ -1,8 +1,5 @@
 package io.flowcut.activities.base.storage;
 
-import java.util.function.IntConsumer;
-import java.util.function.Consumer;
-import java.util.Collection;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.ArtifactRef;
@@ -14,11 +11,14 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -47,7 +47,7 @@ public class ArtifactStore implements RecordStore {
 
     private static final int MOST_LOOKED_UP = 256;
 
-private static final Logger LOG = LoggerFactory.getLogger(ArtifactStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ArtifactStore.class);
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9]{2}[A-Za-z0-9._-]{0,180}");
 
     private final FileSystem files;

@@ -60,7 +60,8 @@ final class DistantRecords implements Supplier<Optional<InputStream>> {
     private void fetchAhead() {
         List<ArtifactRef> fitting = new ArrayList<>();
         long bytes = 0;
-        for (ArtifactRef ref : ahead.stream().flatMap(Optional::stream).distinct().toList()) {
+        for (ArtifactRef ref :
+                ahead.stream().flatMap(Optional::stream).distinct().toList()) {
             bytes += ref.size();
             if (bytes <= MOST_BYTES) {
                 fitting.add(ref);

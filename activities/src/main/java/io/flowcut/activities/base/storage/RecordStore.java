@@ -1,8 +1,8 @@
 package io.flowcut.activities.base.storage;
 
-import java.util.Iterator;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.InputStream;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

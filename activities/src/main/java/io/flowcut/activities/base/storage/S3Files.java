@@ -1,21 +1,19 @@
 package io.flowcut.activities.base.storage;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Iterator;
-import com.google.common.collect.PeekingIterator;
-import com.google.common.collect.Maps;
-import com.google.common.collect.Iterators;
-import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Maps;
+import com.google.common.collect.PeekingIterator;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -295,12 +293,14 @@ final class S3Files implements FileSystem {
         PeekingIterator<Entry> targets = Iterators.peekingIterator(entries(to, null));
         while (pages.hasNext()) {
             List<Entry> page = pages.next();
-            Map<String, Entry> sources = Maps.uniqueIndex(page, source -> source.location().in(from));
+            Map<String, Entry> sources =
+                    Maps.uniqueIndex(page, source -> source.location().in(from));
             String last = page.get(page.size() - 1).location().in(from);
             Map<Entry, String> there = new ConcurrentHashMap<>();
             page.forEach(source -> there.put(source, ""));
             List<Location> others = new ArrayList<>();
-            while (targets.hasNext() && !(pages.hasNext() && isAfter(targets.peek().location().in(to), last))) {
+            while (targets.hasNext()
+                    && !(pages.hasNext() && isAfter(targets.peek().location().in(to), last))) {
                 Entry target = targets.next();
                 Entry source = sources.get(target.location().in(to));
                 if (source == null) {
@@ -337,7 +337,9 @@ final class S3Files implements FileSystem {
                 .filter(source -> !Objects.equals(source.stamp(), there.get(source)))
                 .toList();
         // Under SSE-KMS a copy has another ETag than its source, and only a receipt tells that it was made.
-        if (missing.isEmpty() || (!there.containsValue("") && object(receipt(from, page, there)).isPresent())) {
+        if (missing.isEmpty()
+                || (!there.containsValue("")
+                        && object(receipt(from, page, there)).isPresent())) {
             return;
         }
         Parallel.forEach(to, missing, source -> {

@@ -117,10 +117,11 @@ final class FolderScan {
             }
         }
         members.sort(new NaturalOrder());
+        Set<String> videoFiles = Set.copyOf(listing.videos());
         int before = videos;
         for (String name : members) {
             Location member = folder.resolve(name);
-            if (listing.videos().contains(name)) {
+            if (videoFiles.contains(name)) {
                 videos++;
                 found.accept(member, Location.stem(name));
             } else {

@@ -1,15 +1,12 @@
 package io.flowcut.activities.base.step;
 
-import io.temporal.activity.ActivityInfo;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.ArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.workflows.video.StepStats;
 import io.temporal.activity.ActivityExecutionContext;
+import io.temporal.activity.ActivityInfo;
 import io.temporal.api.common.v1.Payloads;
 import io.temporal.client.ActivityCanceledException;
 import io.temporal.client.ActivityNotExistsException;
@@ -17,9 +14,12 @@ import io.temporal.client.ActivityWorkerShutdownException;
 import io.temporal.common.converter.DataConverter;
 import io.temporal.common.converter.DefaultDataConverter;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +64,8 @@ class ActivityHeartbeatTest {
     /** @param earlier the last heartbeat of the attempts before */
     private static ActivityExecutionContext attempt(int number, Optional<Object> earlier, List<Object> sent) {
         ClassLoader loader = ActivityHeartbeatTest.class.getClassLoader();
-        Object info = Proxy.newProxyInstance(loader, new Class<?>[] {ActivityInfo.class}, (proxy, method, none) -> number);
+        Object info =
+                Proxy.newProxyInstance(loader, new Class<?>[] {ActivityInfo.class}, (proxy, method, none) -> number);
         return (ActivityExecutionContext) Proxy.newProxyInstance(
                 loader,
                 new Class<?>[] {ActivityExecutionContext.class},

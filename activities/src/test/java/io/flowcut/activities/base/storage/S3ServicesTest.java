@@ -127,17 +127,22 @@ class S3ServicesTest {
     @Test
     @Tag("slow")
     void publishingRemovesEarlierFilesBeforeBetweenAndAfterThePagesOfNewOnes() throws Exception {
-        List<String> fresh = IntStream.range(0, S3Files.PAGE + 2).mapToObj(i -> "masks/b/" + (1000 + 2 * i)).toList();
+        List<String> fresh = IntStream.range(0, S3Files.PAGE + 2)
+                .mapToObj(i -> "masks/b/" + (1000 + 2 * i))
+                .toList();
         int lastOfPage = 1000 + 2 * (S3Files.PAGE - 1);
         try (AnyFiles files = new AnyFiles(server.options("", folder))) {
             Parallel.forEach(ROOT, fresh, name -> write(files, "staging/" + name, "new"));
-            for (String name : List.of("a/1", "b/1001", "b/" + lastOfPage, "b/" + (lastOfPage + 1), "b/" + (lastOfPage + 2), "c/1")) {
+            for (String name : List.of(
+                    "a/1", "b/1001", "b/" + lastOfPage, "b/" + (lastOfPage + 1), "b/" + (lastOfPage + 2), "c/1")) {
                 write(files, "masks/" + name, "old");
             }
 
             files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), () -> {});
 
-            assertThat(server.keys("job/masks/")).map(key -> key.substring("job/".length())).isEqualTo(fresh);
+            assertThat(server.keys("job/masks/"))
+                    .map(key -> key.substring("job/".length()))
+                    .isEqualTo(fresh);
             assertThat(read(files, "masks/b/" + lastOfPage)).isEqualTo("new");
             assertThat(read(files, "masks/b/" + (lastOfPage + 2))).isEqualTo("new");
         }
