@@ -299,9 +299,12 @@ final class S3Files implements FileSystem {
             Map<Entry, String> there = new ConcurrentHashMap<>();
             page.forEach(source -> there.put(source, ""));
             List<Location> others = new ArrayList<>();
-            while (targets.hasNext()
-                    && !(pages.hasNext() && isAfter(targets.peek().location().in(to), last))) {
-                Entry target = targets.next();
+            while (targets.hasNext()) {
+                Entry target = Objects.requireNonNull(targets.peek());
+                if (pages.hasNext() && isAfter(target.location().in(to), last)) {
+                    break;
+                }
+                targets.next();
                 Entry source = sources.get(target.location().in(to));
                 if (source == null) {
                     others.add(target.location());
