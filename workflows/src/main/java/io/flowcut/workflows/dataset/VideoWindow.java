@@ -1,6 +1,5 @@
 package io.flowcut.workflows.dataset;
 
-import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -9,6 +8,7 @@ import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoResult;

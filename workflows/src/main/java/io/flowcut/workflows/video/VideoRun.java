@@ -1,7 +1,6 @@
 package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.ActivityStubs;
-import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkConfig;

@@ -6,7 +6,6 @@ import static io.flowcut.workflows.testing.LabellingWorkers.predicting;
 import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 
-import io.flowcut.workflows.Capacity;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FixedConfig;
@@ -16,6 +15,7 @@ import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;

@@ -1,4 +1,4 @@
-package io.flowcut.workflows;
+package io.flowcut.workflows.video;
 
 import static io.flowcut.workflows.testing.LabellingWorkers.await;
 import static org.assertj.core.api.Assertions.assertThat;

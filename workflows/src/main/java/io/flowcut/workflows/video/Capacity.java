@@ -1,4 +1,4 @@
-package io.flowcut.workflows;
+package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DatasetConfig;
