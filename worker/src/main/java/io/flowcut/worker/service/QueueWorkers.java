@@ -12,6 +12,7 @@ import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
+import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.common.VersioningBehavior;
@@ -58,20 +59,28 @@ final class QueueWorkers extends AroundActivities {
     private static final Pattern FULL = Pattern.compile("(?i)no space left|disk quota exceeded");
 
     private final Consumer<String> diskFull;
+    private final boolean durable;
+    private final SlotCount slotsOfAll = new SlotCount();
     private final IdleTimer idle = new IdleTimer();
     private final IdleTimer chunksIdle = new IdleTimer();
     private final List<Worker> workers = new ArrayList<>();
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
 
-    /** @param diskFull is told the message of each activity that meets a full disk, on the activity's thread */
-    QueueWorkers(Consumer<String> diskFull) {
+    /**
+     * @param durable whether other workers can join the service, so that jobs follow them
+     * @param diskFull is told the message of each activity that meets a full disk, on the activity's thread
+     */
+    QueueWorkers(boolean durable, Consumer<String> diskFull) {
+        this.durable = durable;
         this.diskFull = diskFull;
     }
 
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        return List.of(this, new NewerWorker());
+        return durable
+                ? List.of(this, new NewerWorker(), Capacity.countedBy(slotsOfAll::last))
+                : List.of(this, new NewerWorker());
     }
 
     /**
@@ -86,6 +95,9 @@ final class QueueWorkers extends AroundActivities {
             Set<WorkerQueue> polled,
             Optional<WorkerDeploymentVersion> version,
             Steps steps) {
+        if (durable && polled.contains(WorkerQueue.CPU)) {
+            slotsOfAll.follow(factory, config.effectiveSlots());
+        }
         for (WorkerQueue queue : polled) {
             // A leg of a training takes the whole device, or all cores.
             ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Probes a video, asks for its plan, and runs that. {@link ReleasedRun} overrides what earlier releases did in another way. */
@@ -26,6 +27,7 @@ class VideoRun {
     final VideoWorkflowImpl workflow;
     final VideoRequest request;
 
+    private final Optional<IntSupplier> share;
     private Optional<VideoPlan> shown = Optional.empty();
     private @Nullable ChunkPass latest;
     private long frames;
@@ -36,6 +38,8 @@ class VideoRun {
     VideoRun(VideoWorkflowImpl workflow, VideoRequest request) {
         this.workflow = workflow;
         this.request = request;
+        Optional<Capacity> capacity = request.videosLeft() > 0 ? Capacity.of(request.config()) : Optional.empty();
+        share = capacity.map(workers -> () -> workers.chunks(request.videosLeft()));
     }
 
     final VideoResult label() {
@@ -175,8 +179,8 @@ class VideoRun {
     /** Takes all chunks through the stages of a scope, or continues as new when the history is full. */
     private VideoCheckpoint pass(VideoCheckpoint from, Scope scope, IntFunction<ChunkConfig> cut, ChunkPass.Work work) {
         VideoInfo view = view(from.info());
-        ChunkPass pass =
-                new ChunkPass(workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from));
+        ChunkPass pass = new ChunkPass(
+                workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from), share);
         latest = pass;
         workflow.show();
         int next = pass.run(work);

@@ -15,6 +15,7 @@ import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
@@ -240,6 +241,16 @@ class HistoryRecorder {
         List<WorkflowExecutionHistory> runs = workers.runs("dataset", first.getRunId());
         write("dataset-hands-over", runs.get(0));
         write("dataset-carried-video", runs.get(1));
+    }
+
+    @Test
+    void datasetThatFollowsTheWorkers() throws IOException {
+        try (TestWorkflowEnvironment environment = LabellingWorkers.environment(Capacity.countedBy(() -> 6))) {
+            LabellingWorkers workers = LabellingWorkers.start(environment, steps.frames("v0", 80));
+            workers.dataset("dataset").labelDataset(request(3, 3, DatasetConfig.DEFAULT));
+            write("dataset-follows-workers", workers.client().fetchHistory("dataset"));
+            write("video-follows-workers", workers.client().fetchHistory("dataset/v0"));
+        }
     }
 
     @Test

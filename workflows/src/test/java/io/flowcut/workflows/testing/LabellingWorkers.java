@@ -22,6 +22,7 @@ import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.common.WorkflowExecutionHistory;
+import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.testing.TestEnvironmentOptions;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.WorkflowReplayer;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The workflows and faked activities on the two task queues of a test server. */
 public final class LabellingWorkers {
@@ -98,10 +100,12 @@ public final class LabellingWorkers {
     }
 
     /** A test server whose workflows wait for newer workers, as those of the program do. */
-    public static TestWorkflowEnvironment environment() {
+    public static TestWorkflowEnvironment environment(WorkerInterceptor... more) {
+        WorkerInterceptor[] all =
+                Stream.concat(Stream.of(new NewerWorker()), Stream.of(more)).toArray(WorkerInterceptor[]::new);
         return TestWorkflowEnvironment.newInstance(TestEnvironmentOptions.newBuilder()
                 .setWorkerFactoryOptions(WorkerFactoryOptions.newBuilder()
-                        .setWorkerInterceptors(new NewerWorker())
+                        .setWorkerInterceptors(all)
                         .build())
                 .build());
     }
@@ -187,11 +191,15 @@ public final class LabellingWorkers {
     }
 
     public static DatasetRequest request(int videos, DatasetConfig dataset) {
+        return request(videos, 2, dataset);
+    }
+
+    public static DatasetRequest request(int videos, int chunkParallelism, DatasetConfig dataset) {
         return new DatasetRequest(
                 "set",
                 FakeSteps.ref("manifest"),
                 videos,
-                config(16, 2, dataset),
+                config(16, chunkParallelism, dataset),
                 "file:/out",
                 false,
                 Optional.empty(),

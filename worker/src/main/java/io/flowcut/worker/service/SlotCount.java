@@ -1,0 +1,82 @@
+package io.flowcut.worker.service;
+
+import io.flowcut.activities.base.step.Daemons;
+import io.flowcut.workflows.TaskQueues;
+import io.grpc.StatusRuntimeException;
+import io.temporal.api.enums.v1.TaskQueueType;
+import io.temporal.api.taskqueue.v1.PollerInfo;
+import io.temporal.api.taskqueue.v1.TaskQueue;
+import io.temporal.api.workflowservice.v1.DescribeTaskQueueRequest;
+import io.temporal.client.WorkflowClient;
+import io.temporal.worker.WorkerFactory;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the slots of the larger of the queues {@code cpu} and {@code gpu}. Temporal names the workers that have polled a queue in the last minutes,
+ * but not their slots, so each is taken to have as many as this one. Thread-safe.
+ */
+final class SlotCount {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SlotCount.class);
+    private static final long PERIOD_SECONDS = 10;
+
+    private volatile int slots;
+    private boolean warned;
+
+    /** The last count. Workflows ask for it, and may not wait for the service. */
+    int last() {
+        return slots;
+    }
+
+    /** Counts in the background until the factory is shut down. */
+    void follow(WorkerFactory factory, int slotsEach) {
+        slots = slotsEach;
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Daemons.named("slot count"));
+        Runnable count = () -> {
+            if (factory.isShutdown()) {
+                timer.shutdown();
+            } else {
+                count(factory.getWorkflowClient(), slotsEach);
+            }
+        };
+        Future<?> unused = timer.scheduleWithFixedDelay(count, 1, PERIOD_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void count(WorkflowClient client, int slotsEach) {
+        try {
+            // A worker whose slots are all taken polls for no activities, but still for workflow tasks.
+            int cpu = pollers(client, TaskQueues.CPU, TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW);
+            int gpu = pollers(client, TaskQueues.GPU, TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY);
+            slots = slotsEach * Math.max(1, Math.max(cpu, gpu));
+            warned = false;
+        } catch (StatusRuntimeException e) {
+            if (!warned) {
+                LOG.warn("Temporal does not list the workers, so jobs go by {} slots: {}", slots, e.getMessage());
+            }
+            warned = true;
+        }
+    }
+
+    private static int pollers(WorkflowClient client, String queue, TaskQueueType type) {
+        DescribeTaskQueueRequest question = DescribeTaskQueueRequest.newBuilder()
+                .setNamespace(client.getOptions().getNamespace())
+                .setTaskQueue(TaskQueue.newBuilder().setName(queue))
+                .setTaskQueueType(type)
+                .build();
+        return (int) client
+                .getWorkflowServiceStubs()
+                .blockingStub()
+                .withDeadlineAfter(PERIOD_SECONDS, TimeUnit.SECONDS)
+                .describeTaskQueue(question)
+                .getPollersList()
+                .stream()
+                .map(PollerInfo::getIdentity)
+                .distinct()
+                .count();
+    }
+}
