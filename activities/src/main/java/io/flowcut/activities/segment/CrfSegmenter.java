@@ -60,7 +60,7 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
      * The paper's settings are made to move a border by a whole token. Fine masks keep more of their thin parts, in less time, with a
      * bilateral kernel that reaches less far and without the Gaussian one.
      */
-    private static CrfConfig narrowed(CrfConfig crf) {
+    static CrfConfig narrowed(CrfConfig crf) {
         return new CrfConfig(
                 crf.enabled(),
                 crf.iterations(),
@@ -96,13 +96,17 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
     public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
         VideoInfo video = proposals.keys().video();
         VideoInfo worked = WorkingFrames.of(video);
-        Lending<MaskRefiner> lending = REFINERS.get(crf);
         Supplier<MaskStep> refining = () -> new MaskStep(
                 host.videos().apply(video),
                 Records.open(host.store(), proposals.objects().apply(chunk)),
                 MaskRefiner.bytes(crf, worked.width(), worked.height()),
-                masks(video, (image, masks) -> lending.with(refiner -> refiner.process(image, masks))));
+                masks(video, (image, masks) -> refine(crf, image, masks)));
         return host.runner().run(key(proposals, chunk), chunk, refining, host.store(), progress);
+    }
+
+    /** As {@link MaskRefiner#process}, for any thread. */
+    static List<FrameObject> refine(CrfConfig crf, RgbImage image, List<FrameObject> masks) {
+        return REFINERS.get(crf).with(refiner -> refiner.process(image, masks));
     }
 
     /** @param refiner is called by several threads */

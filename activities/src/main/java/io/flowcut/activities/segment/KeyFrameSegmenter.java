@@ -18,6 +18,7 @@ import io.flowcut.activities.segment.sam.BoxSegmenter.Boxed;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.Box;
@@ -30,13 +31,19 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Gives the objects of key frames their embeddings. Masks stay as they are, and boxes get theirs from SAM. They may overlap: tracking decides.
+ * Gives the objects of key frames their embeddings. Masks stay as they are unless a CRF refines them, and boxes get theirs from SAM. They may overlap:
+ * tracking decides.
  *
  * @param found the model that {@code sam} names
  */
-public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFolder>> found, ModelRuntime runtime)
+public record KeyFrameSegmenter(
+        Optional<String> sam,
+        Optional<Supplier<ModelFolder>> found,
+        Optional<OutlineRefiner> refiner,
+        ModelRuntime runtime)
         implements Segmenter {
     /** The score of a box that a person gave; a carried one has less. */
     public static final double GIVEN_BOX = 0.9;
@@ -59,12 +66,21 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
 
     /** For a proposer all of whose objects have masks. */
     public static KeyFrameSegmenter ofMasks(ModelRuntime runtime) {
-        return new KeyFrameSegmenter(Optional.empty(), Optional.empty(), runtime);
+        return new KeyFrameSegmenter(Optional.empty(), Optional.empty(), Optional.empty(), runtime);
+    }
+
+    /** For a proposer whose masks are disjoint, and have cells that are a few pixels wide. */
+    public static KeyFrameSegmenter refining(CrfConfig crf, ModelRuntime runtime) {
+        Optional<OutlineRefiner> refiner = Optional.of(crf)
+                .filter(CrfConfig::enabled)
+                .map(CrfSegmenter::narrowed)
+                .map(OutlineRefiner::new);
+        return new KeyFrameSegmenter(Optional.empty(), Optional.empty(), refiner, runtime);
     }
 
     public static KeyFrameSegmenter ofBoxes(OutlineConfig outline, ModelRuntime runtime) {
         String sam = outline.byNetwork() ? outline.model() : DEFAULT_SAM;
-        return new KeyFrameSegmenter(Optional.of(sam), Optional.of(lazily(runtime, sam)), runtime);
+        return new KeyFrameSegmenter(Optional.of(sam), Optional.of(lazily(runtime, sam)), Optional.empty(), runtime);
     }
 
     /** Tells apart the networks that give other masks; empty without SAM. */
@@ -79,16 +95,18 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
 
     @Override
     public List<Record> settings() {
-        return sam.<Record>map(OutlineConfig::new).stream().toList();
+        return Stream.<Record>concat(sam.map(OutlineConfig::new).stream(), refiner.map(OutlineRefiner::crf).stream())
+                .toList();
     }
 
     @Override
     public StepKey key(Proposals proposals, FrameRange chunk) {
         String detections = proposals.objects().apply(chunk).hex();
-        return StepKey.of(Plan.Step.CRF.label(), VERSION)
+        StepKey key = StepKey.of(Plan.Step.CRF.label(), VERSION)
                 .input("key frames")
                 .input(detections)
                 .input(identity());
+        return refiner.map(one -> one.key(key)).orElse(key);
     }
 
     @Override
@@ -96,12 +114,13 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
         VideoKeys keys = proposals.keys();
         VideoInfo worked = WorkingFrames.of(keys.video());
         int tiles = keys.config().detector().tiles();
+        long refining = refiner.map(one -> one.bytes(worked)).orElse(0L);
         Supplier<MaskStep> segmenting = () -> new MaskStep(
                 host.videos().apply(keys.video()),
                 Records.open(host.store(), proposals.objects().apply(chunk)),
                 // The image, a tile of it, and SAM's input and embedding.
-                6L * worked.width() * worked.height() + (32 << 20),
-                new Detections(keys.video(), tiles, sam.map(name -> new BoxSegmenter(runtime, name))));
+                6L * worked.width() * worked.height() + (32 << 20) + refining,
+                new Detections(keys.video(), tiles, sam.map(name -> new BoxSegmenter(runtime, name)), refiner));
         return host.runner().run(key(proposals, chunk), chunk, segmenting, host.store(), progress);
     }
 
@@ -109,12 +128,14 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
         private final VideoInfo video;
         private final int tiles;
         private final Optional<BoxSegmenter> sam;
+        private final Optional<OutlineRefiner> refiner;
 
         /** @param sam empty where the detections have masks; closed with this */
-        Detections(VideoInfo video, int tiles, Optional<BoxSegmenter> sam) {
+        Detections(VideoInfo video, int tiles, Optional<BoxSegmenter> sam, Optional<OutlineRefiner> refiner) {
             this.video = video;
             this.tiles = tiles;
             this.sam = sam;
+            this.refiner = refiner;
         }
 
         @Override
@@ -124,10 +145,14 @@ public record KeyFrameSegmenter(Optional<String> sam, Optional<Supplier<ModelFol
             Optional<RgbImage> image =
                     found.filter(some -> !some.objects().isEmpty()).map(some -> decoding.get());
             return () -> CODEC.encode(found.map(some -> {
-                List<FrameObject> objects =
-                        image.map(seen -> describe(seen, some.objects())).orElse(List.of());
+                List<FrameObject> objects = image.map(seen -> describe(seen, refine(seen, some.objects())))
+                        .orElse(List.of());
                 return new FrameObjects(frame, video.width(), video.height(), objects, some.partial());
             }));
+        }
+
+        private List<FrameObject> refine(RgbImage image, List<FrameObject> found) {
+            return refiner.map(one -> one.process(image, found)).orElse(found);
         }
 
         private List<FrameObject> describe(RgbImage image, List<FrameObject> found) {

@@ -87,7 +87,11 @@ class ServedModelTest {
                 "training.batch=2",
                 "network.height=" + RedBoxes.HEIGHT,
                 "network.width=" + RedBoxes.WIDTH);
-        succeed(environment, "predict ./video1 --model " + CHAMPION + " --out ./predicted", "prediction.rate=1000");
+        succeed(
+                environment,
+                "predict ./video1 --model " + CHAMPION + " --out ./predicted",
+                "prediction.rate=1000",
+                "crf.enabled=false");
 
         JsonNode labels = Json.COMPACT.readTree(
                 folder.resolve("predicted/annotations.json").toFile());

@@ -17,7 +17,7 @@ public interface InstanceModel extends AutoCloseable {
      *
      * @param digest SHA-256 over its files
      * @param classes the names of the classes that its objects may have
-     * @param finalMasks whether its masks are tracked from key frames, without a CRF
+     * @param finalMasks whether its masks are good enough to be tracked from key frames
      * @param ofScene whether it knows one scene, and is fast enough for every frame
      */
     record Summary(

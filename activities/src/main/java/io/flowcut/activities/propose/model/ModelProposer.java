@@ -59,10 +59,12 @@ public final class ModelProposer implements Proposer {
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
         if (findsIndividuals()) {
             segmenter = FinalMasks.BY_CHUNK;
+        } else if (!inKeyFrames) {
+            segmenter = CrfSegmenter.of(all, grid, TrackingRules.EVERY_FRAME, networks.runtime());
+        } else if (summary.ofScene()) {
+            segmenter = KeyFrameSegmenter.ofMasks(networks.runtime());
         } else {
-            segmenter = inKeyFrames
-                    ? KeyFrameSegmenter.ofMasks(networks.runtime())
-                    : CrfSegmenter.of(all, grid, TrackingRules.EVERY_FRAME, networks.runtime());
+            segmenter = KeyFrameSegmenter.refining(all.crf(), networks.runtime());
         }
     }
 
