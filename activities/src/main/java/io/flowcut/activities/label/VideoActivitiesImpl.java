@@ -59,6 +59,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 VideoInfo info = prober.probe(source, progress);
                 Proposers.check(info, store, progress);
+                new PartProbes(prober.storage()).remember(info);
                 return info.probedIn(time.seconds());
             }
         });
