@@ -484,7 +484,7 @@ class DatasetStepsTest {
                 JsonLines.store(store, tracks),
                 segments,
                 7,
-                2,
+                tracks.size(),
                 1,
                 List.of(new StepStats("matching", frames, 0, 0.5)),
                 List.of(0),
