@@ -34,7 +34,7 @@ public record FootageConfig(
         double fps,
 
         @Setting(
-                "what to look at: rectangles X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or mask images (white = inside), separated by semicolons; empty = the whole frame")
+                "what to look at: rectangles X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or mask images (white = inside), separated by semicolons; or an arena.yaml with regions; empty = the whole frame")
         String region,
 
         @Setting("what to ignore, written like footage.region")
