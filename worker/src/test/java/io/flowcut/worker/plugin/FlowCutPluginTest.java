@@ -125,7 +125,8 @@ class FlowCutPluginTest {
 
             // A run that fails leaves the labels of the night before.
             Files.writeString(folder.resolve("videos/video-2.mp4"), "no video");
-            LabelRequest strict = nightly.with(Map.of("dataset.maxFailedVideos", 0));
+            // One video at a time, so that the masks of the first two are staged before the third fails.
+            LabelRequest strict = nightly.with(Map.of("dataset.maxFailedVideos", 0, "dataset.parallelism", 1));
             assertThatThrownBy(() -> label(service, strict)).hasStackTraceContaining("holds the labels of another run");
             LabelRequest replacing =
                     new LabelRequest(strict.inputs(), strict.output(), strict.settings(), strict.name(), true);
