@@ -98,8 +98,8 @@ def draw_mice(folder: Path) -> None:
         image = Image.new("RGB", (480, 360), (96, 100, 106))
         pen = ImageDraw.Draw(image)
         # A plain border would be cropped as bars.
-        for x in range(-360, 480, 24):
-            pen.line((x, 0, x + 360, 360), fill=(130, 134, 140), width=8)
+        for left in range(-360, 480, 24):
+            pen.line((left, 0, left + 360, 360), fill=(130, 134, 140), width=8)
         pen.rectangle((40, 30, 440, 330), fill=(205, 200, 190))
         for mouse in (0, 1):
             (x, y), (next_x, next_y) = mouse_at(mouse, frame), mouse_at(mouse, frame + 1)
