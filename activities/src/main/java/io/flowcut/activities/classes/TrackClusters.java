@@ -1,9 +1,11 @@
 package io.flowcut.activities.classes;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.output.Outcomes;
@@ -33,40 +35,50 @@ public record TrackClusters(ArtifactStore store) {
 
     /** The same outcomes with named tracks. Videos are in memory one page at a time. */
     public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
+        String key = StepKey.of("clusters", 1)
+                .input(recorded)
+                .config(config.classes())
+                .config(config.matching())
+                .hex();
+        return Checkpoint.run(
+                store, key, /* resumes= */ true, progress, checkpoint -> cluster(recorded, config, checkpoint));
+    }
+
+    private ArtifactRef cluster(ArtifactRef recorded, PipelineConfig config, Checkpoint checkpoint) {
         List<String> names =
                 ClassDefinitions.clusters(config.classes().clusters()).names();
         List<Classifier.Prototype> centres = new ArrayList<>();
-        for (Embedding centre : centres(sample(recorded, progress), names.size())) {
+        for (Embedding centre : checkpoint.once(() -> centres(sample(recorded, checkpoint), names.size()))) {
             centres.add(new Classifier.Prototype(names.get(centres.size()), true, centre));
         }
         Classifier classifier = new Classifier(centres, 0, -1);
         ArtifactRef stored = StoredJson.write(store, classifier);
         TrackNaming naming = new TrackNaming(store, config);
-        return new Outcomes(store).replace(recorded, video -> {
-            progress.finished(0);
-            return Optional.of(naming.cluster(video, classifier, stored));
-        });
+        return new Outcomes(store)
+                .replace(recorded, video -> Optional.of(naming.cluster(video, classifier, stored)), checkpoint);
     }
 
-    private List<Embedding> sample(ArtifactRef recorded, StepProgress progress) {
+    private static final class Sample {
+        private final List<Embedding> taken = new ArrayList<>();
+        private long seen;
+    }
+
+    private List<Embedding> sample(ArtifactRef recorded, Checkpoint checkpoint) {
         Outcomes outcomes = new Outcomes(store);
         long tracks = outcomes.from(0, recorded)
                 .flatMap(outcome -> outcome.result().stream())
                 .mapToLong(VideoResult::trackCount)
                 .sum();
         long stride = Math.max(1, (tracks + SAMPLE - 1) / SAMPLE);
-        List<Embedding> sample = new ArrayList<>();
-        long seen = 0;
-        for (VideoResult video : outcomes.labelled(recorded)) {
+        Sample whole = checkpoint.loop("videos sampled", outcomes.labelled(recorded), Sample::new, (sample, video) -> {
             for (Embedding embedding :
                     JsonLines.read(store, video.naming().orElseThrow().embeddings(), Embedding.class)) {
-                if (seen++ % stride == 0) {
-                    sample.add(embedding);
+                if (sample.seen++ % stride == 0) {
+                    sample.taken.add(embedding);
                 }
             }
-            progress.finished(0);
-        }
-        return sample;
+        });
+        return whole.taken;
     }
 
     /** The centres of at most so many clusters, that of the largest first. The same embeddings give the same centres. */

@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
@@ -62,8 +63,9 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         plan.config().matching(),
                         plan.proposers() + " " + TrackCombination.VERSION
                                 + revision.map(Role.Revision::identity).orElse(""),
-                        (found, spill) -> {
-                            List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, plan, spill);
+                        (found, spill, checkpoint) -> {
+                            List<Track> tracks =
+                                    found.isEmpty() ? List.of() : combine(found, proposers, plan, spill, checkpoint);
                             return revision.map(one -> one.change().apply(tracks, spill))
                                     .orElse(tracks);
                         },
@@ -99,16 +101,15 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         shots,
                         proposer.tracking().adapt(keys.config().matching()),
                         proposer.tracking(),
-                        progress.counting("frames matched", video.view().frames()));
+                        progress);
     }
 
     /** A weaker proposer first meets its neighbour in the order, so that prompts see all that the others found together. */
-    private List<Track> combine(List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill) {
-        StepProgress frames = progress.tally("frames combined");
-        Runnable alive = () -> frames.finished(0);
+    private List<Track> combine(
+            List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill, Checkpoint checkpoint) {
         List<List<Track>> all = new ArrayList<>(found);
         if (proposers.get(0).role() instanceof Role.KeepsGivenMasks given) {
-            all.set(0, given.insertion().into(all.get(0), video, host.store(), spill, progress));
+            all.set(0, checkpoint.once(() -> given.insertion().into(all.get(0), video, host.store(), spill, progress)));
         }
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
@@ -118,8 +119,8 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
             tracks = stronger.role() instanceof Role.NeedsEvidence
-                    ? new CrossCheck(all.get(i), spill, alive).process(weak)
-                    : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
+                    ? new CrossCheck(all.get(i), spill, checkpoint).process(weak)
+                    : new TrackCombination(all.get(i), weak, preferred).process(spill, checkpoint);
         }
         return Lineage.carry(tracks, all);
     }

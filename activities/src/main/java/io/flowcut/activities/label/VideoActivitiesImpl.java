@@ -66,6 +66,21 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     @Override
+    public int divideProbe(VideoSource source) {
+        return VideoSteps.call(source, progress -> prober.divide(source, progress));
+    }
+
+    @Override
+    public StepStats probePart(VideoSource source, int part) {
+        return VideoSteps.call(source, progress -> {
+            try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+                prober.probePart(source, part, progress);
+                return StepStats.timed(Step.PROBE.label(), time.seconds());
+            }
+        });
+    }
+
+    @Override
     public Planned planVideo(ChunkRequest video) {
         return VideoSteps.call(video.video(), progress -> {
             PipelineConfig config =

@@ -1,11 +1,20 @@
 package io.flowcut.activities.objects;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.video.Bisection;
@@ -22,8 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * Holds the masks of the tracks of a video, however long it is. The first megabytes stay in memory, and further masks go to a {@link SpillFile}
@@ -58,7 +65,11 @@ public final class MaskSpill implements AutoCloseable {
     }
 
     MaskSpill(Path folder, long limit, Runnable passed) {
-        file = new SpillFile(folder);
+        this(new SpillFile(folder), limit, passed);
+    }
+
+    private MaskSpill(SpillFile file, long limit, Runnable passed) {
+        this.file = file;
         this.limit = limit;
         this.passed = passed;
     }
@@ -69,6 +80,11 @@ public final class MaskSpill implements AutoCloseable {
         return new MaskSpill(store.spills(), () -> counted.finished(0));
     }
 
+    /** One whose masks are stored with a checkpoint, and live as long. All pages go to the file, so that each is stored only once. */
+    public static MaskSpill of(Checkpoint checkpoint) {
+        return checkpoint.resource(new MaskSpill(checkpoint.spill(), Long.MIN_VALUE, SignOfLife::give));
+    }
+
     /** One in the system's folder for temporary files. */
     public static MaskSpill temporary() {
         return new MaskSpill(WorkFolder.parent(), () -> {});
@@ -77,8 +93,9 @@ public final class MaskSpill implements AutoCloseable {
     /** Collects the masks of one track. */
     public final class Builder {
         private final List<TrackMask> rest = new ArrayList<>();
-        private final LongStream.Builder offsets = LongStream.builder();
-        private final IntStream.Builder firstFrames = IntStream.builder();
+        private long[] offsets = new long[0];
+        private int[] firstFrames = new int[0];
+        private int pageCount;
         private int written;
         private int last = -1;
         private double scores;
@@ -110,8 +127,10 @@ public final class MaskSpill implements AutoCloseable {
         private void write(int count) {
             for (int from = 0; from < count; from += PAGE) {
                 List<TrackMask> page = rest.subList(from, Math.min(count, from + PAGE));
-                offsets.add(file.append(encode(page)));
-                firstFrames.add(page.get(0).frame());
+                offsets = Longs.ensureCapacity(offsets, pageCount + 1, pageCount / 2);
+                firstFrames = Ints.ensureCapacity(firstFrames, pageCount + 1, pageCount / 2);
+                offsets[pageCount] = file.append(encode(page));
+                firstFrames[pageCount++] = page.get(0).frame();
                 held.addAndGet(-bytes(page));
                 passed.run();
             }
@@ -125,7 +144,7 @@ public final class MaskSpill implements AutoCloseable {
                 return List.copyOf(rest);
             }
             write(rest.size());
-            return new Paged(offsets.build().toArray(), firstFrames.build().toArray(), written);
+            return new Paged(Arrays.copyOf(offsets, pageCount), Arrays.copyOf(firstFrames, pageCount), written);
         }
     }
 
@@ -134,6 +153,7 @@ public final class MaskSpill implements AutoCloseable {
     }
 
     /** Masks in the file, in the order of their frames. */
+    @DefaultSerializer(PagedSerializer.class)
     final class Paged extends AbstractList<TrackMask> implements RandomAccess {
         private final long[] offsets;
         private final int[] firstFrames;
@@ -155,6 +175,10 @@ public final class MaskSpill implements AutoCloseable {
             return size;
         }
 
+        private MaskSpill spill() {
+            return MaskSpill.this;
+        }
+
         /** As {@link TrackMask#before}, which reads one page this way. */
         int before(int frame) {
             int at = Bisection.lastAtOrBefore(firstFrames, frame);
@@ -162,6 +186,23 @@ public final class MaskSpill implements AutoCloseable {
                 return PAGE * Math.max(0, at);
             }
             return PAGE * at + TrackMask.before(page(offsets[at]), frame);
+        }
+    }
+
+    /** Makes a checkpoint hold where the masks are, and not the masks. */
+    public static final class PagedSerializer extends Serializer<Paged> {
+        @Override
+        public void write(Kryo kryo, Output out, Paged masks) {
+            kryo.writeObject(out, masks.spill());
+            kryo.writeObject(out, masks.offsets);
+            kryo.writeObject(out, masks.firstFrames);
+            out.writeInt(masks.size);
+        }
+
+        @Override
+        public Paged read(Kryo kryo, Input in, Class<? extends Paged> type) {
+            MaskSpill spill = kryo.readObject(in, MaskSpill.class);
+            return spill.new Paged(kryo.readObject(in, long[].class), kryo.readObject(in, int[].class), in.readInt());
         }
     }
 

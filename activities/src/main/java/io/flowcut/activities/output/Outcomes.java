@@ -1,13 +1,13 @@
 package io.flowcut.activities.output;
 
 import com.google.common.collect.Iterables;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,20 +39,41 @@ public final class Outcomes {
 
     /** The same outcomes, with another result for each video that the function gives one for. */
     public ArtifactRef replace(ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change) {
-        ArtifactRef present = recorded;
-        List<VideoOutcome> changed = new ArrayList<>();
-        for (Iterator<VideoOutcome> all = from(0, recorded).iterator(); all.hasNext(); ) {
-            VideoOutcome outcome = all.next();
-            Optional<VideoResult> video = outcome.result().flatMap(change);
-            if (video.isPresent()) {
-                changed.add(new VideoOutcome(outcome.position(), video, Optional.empty()));
-            }
-            if (changed.size() == StoredPages.SIZE || (!all.hasNext() && !changed.isEmpty())) {
-                present = append(new OutcomesRequest(Optional.of(present), changed));
-                changed.clear();
-            }
+        return replace(recorded, change, Checkpoint.none());
+    }
+
+    /** The same as a part of a step that resumes. */
+    public ArtifactRef replace(
+            ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change, Checkpoint checkpoint) {
+        Iterable<VideoOutcome> all = () -> from(0, recorded).iterator();
+        Replacement finished =
+                checkpoint.loop("videos updated", all, () -> new Replacement(recorded), (replacement, outcome) -> {
+                    Optional<VideoResult> video = outcome.result().flatMap(change);
+                    if (video.isPresent()) {
+                        replacement.changed.add(new VideoOutcome(outcome.position(), video, Optional.empty()));
+                    }
+                    if (replacement.changed.size() == StoredPages.SIZE) {
+                        flush(replacement);
+                    }
+                });
+        flush(finished);
+        return finished.stored;
+    }
+
+    private static final class Replacement {
+        private ArtifactRef stored;
+        private final List<VideoOutcome> changed = new ArrayList<>();
+
+        Replacement(ArtifactRef stored) {
+            this.stored = stored;
         }
-        return present;
+    }
+
+    private void flush(Replacement replacement) {
+        if (!replacement.changed.isEmpty()) {
+            replacement.stored = append(new OutcomesRequest(Optional.of(replacement.stored), replacement.changed));
+            replacement.changed.clear();
+        }
     }
 
     /** The last outcome of each video, in the order of the manifest, from a position on. */

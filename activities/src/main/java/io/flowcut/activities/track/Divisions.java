@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
@@ -66,17 +67,18 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     }
 
     /** The tracks of a shot, with their parents. */
-    static List<Track> process(List<Track> tracks, TrackingRules rules, MaskSpill spill, Runnable alive) {
-        return new Divisions(new Divisions(tracks).rejoined(spill, alive)).divided(rules, spill, alive);
+    static List<Track> process(List<Track> tracks, TrackingRules rules, MaskSpill spill, Checkpoint checkpoint) {
+        List<Track> rejoined = checkpoint.once(() -> new Divisions(tracks).rejoined(spill, checkpoint));
+        return checkpoint.once(() -> new Divisions(rejoined).divided(rules, spill, checkpoint));
     }
 
-    private List<Track> rejoined(MaskSpill spill, Runnable alive) {
+    private List<Track> rejoined(MaskSpill spill, Checkpoint checkpoint) {
         Map<Integer, Integer> ids = new HashMap<>();
         for (Track part : inOrder()) {
             Optional<Track> whole = origin(part).map(Seen::track).filter(one -> soonBecomeOne(one, part));
             whole.or(() -> body(part)).ifPresent(one -> ids.put(part.id(), ids.getOrDefault(one.id(), one.id())));
         }
-        return ids.isEmpty() ? tracks : rewritten((id, frame) -> ids.getOrDefault(id, id), spill, alive);
+        return ids.isEmpty() ? tracks : rewritten((id, frame) -> ids.getOrDefault(id, id), spill, checkpoint);
     }
 
     private boolean soonBecomeOne(Track whole, Track part) {
@@ -85,7 +87,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
         return first.span().end() - part.span().first() <= BRIEF && endsIn(first, partLasts ? part : whole);
     }
 
-    private List<Track> divided(TrackingRules rules, MaskSpill spill, Runnable alive) {
+    private List<Track> divided(TrackingRules rules, MaskSpill spill, Checkpoint checkpoint) {
         // For each track, the numbers of its pieces from a frame on.
         Map<Integer, NavigableMap<Integer, Integer>> pieces = new HashMap<>();
         IntBinaryOperator piece = (id, frame) -> Optional.ofNullable(pieces.get(id))
@@ -115,7 +117,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
         }
         return parents.isEmpty()
                 ? tracks
-                : rewritten(piece, spill, alive).stream()
+                : rewritten(piece, spill, checkpoint).stream()
                         .map(track -> track.childOf(parents.getOrDefault(track.id(), 0)))
                         .toList();
     }
@@ -231,11 +233,10 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     }
 
     /** Gives each mask the number that its track has in its frame. A new track has the score and class of its first part. */
-    private List<Track> rewritten(IntBinaryOperator number, MaskSpill spill, Runnable alive) {
-        TrackSheet sheet = new TrackSheet(spill);
-        Map<Integer, Double> scores = new HashMap<>();
+    private List<Track> rewritten(IntBinaryOperator number, MaskSpill spill, Checkpoint checkpoint) {
+        Map<Integer, Double> scores = checkpoint.once(HashMap::new);
         int frames = tracks.stream().mapToInt(track -> track.span().end()).max().orElse(0);
-        for (int frame = 0; frame < frames; frame++) {
+        TrackSheet all = checkpoint.loop("frames renumbered", frames, () -> new TrackSheet(spill), (sheet, frame) -> {
             Map<Integer, List<Seen<Track>>> parts = masks.at(frame).stream()
                     .collect(Collectors.groupingBy(
                             seen -> number.applyAsInt(seen.track().id(), seen.frame())));
@@ -245,9 +246,8 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
                 sheet.add(id, first.track().named(), first.mask().with(mask));
                 scores.putIfAbsent(id, first.track().score());
             });
-            alive.run();
-        }
-        return sheet.tracks().stream()
+        });
+        return all.tracks().stream()
                 .map(track -> track.scored(scores.getOrDefault(track.id(), track.score())))
                 .toList();
     }

@@ -82,7 +82,7 @@ public final class TrackBuilder {
         this.spill = spill;
         linker = new FrameLinker<>(config.maxGap());
         crossings = new Crossings(rules.individuals());
-        joiner = new TrackletLinker(config.relinkGap(), rules, frame -> Objects.requireNonNull(camera.get(frame)));
+        joiner = new TrackletLinker(config.relinkGap(), rules, camera);
     }
 
     /**

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.FakeProgress;
+import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
@@ -23,6 +25,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.video.FrameSource;
@@ -59,6 +62,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -431,6 +435,21 @@ class DatasetStepsTest {
             assertThat(present).isPositive();
         }
         return root;
+    }
+
+    @Test
+    void aChangeOfAllOutcomesIsContinuedByAnotherWorker() {
+        ArtifactRef recorded = record(List.of(ok(0, "a"), failed(1, "b"), ok(2, "c")));
+        Function<VideoResult, Optional<VideoResult>> change =
+                video -> Optional.of(video.after(StepStats.timed("clusters", 1)));
+        Outcomes outcomes = new Outcomes(store);
+
+        ArtifactRef resumed = Preemptions.survive(
+                1,
+                progress -> Checkpoint.run(
+                        store, "change", true, progress, checkpoint -> outcomes.replace(recorded, change, checkpoint)));
+
+        assertThat(resumed).isEqualTo(outcomes.replace(recorded, change)).isNotEqualTo(recorded);
     }
 
     private VideoOutcome ok(int position, String videoId) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.track;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
@@ -41,7 +42,7 @@ class KeyFrameTrackingTest {
                             : Optional.empty(),
                     motion);
         }
-        return tracking.finish(() -> motion);
+        return tracking.finish(t -> motion, Checkpoint.none());
     }
 
     private static void assertFollows(Track track, IntFunction<Rle> truth) {
@@ -181,6 +182,6 @@ class KeyFrameTrackingTest {
         tracking.add(Optional.empty(), motion);
         tracking.add(Optional.empty(), motion);
 
-        assertThat(tracking.finish(() -> motion)).isEmpty();
+        assertThat(tracking.finish(t -> motion, Checkpoint.none())).isEmpty();
     }
 }

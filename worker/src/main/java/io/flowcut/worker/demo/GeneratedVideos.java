@@ -85,7 +85,7 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
         Path folder = frames.resolve(id);
         SortedMap<Integer, List<TrackMask>> objects = new TreeMap<>();
         try (JsonLines segments = new JsonLines(storage.artifacts())) {
-            SegmentBuilder builder = new SegmentBuilder(matching, segments::write);
+            SegmentBuilder builder = new SegmentBuilder(matching);
             for (int t = 0; t < clip.options().frames(); t++) {
                 DemoClip.Frame frame = clip.frame(t);
                 OutputFolder.of(folder).write(FrameSource.numbered(t) + ".png", frame.png());
@@ -96,7 +96,7 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
                     masks.add(new TrackMask(t, object.getValue(), 1));
                     inFrame.add(new FrameObject(object.getValue(), 1));
                 }
-                builder.add(new FrameObjects(t, truth.width(), truth.height(), inFrame));
+                builder.add(new FrameObjects(t, truth.width(), truth.height(), inFrame), segments::write);
             }
             List<Track> tracks = new ArrayList<>();
             objects.forEach((label, masks) -> tracks.add(new Track(label, 1, masks)));

@@ -69,6 +69,16 @@ class DrainTest {
         }
 
         @Override
+        public int divideProbe(VideoSource source) {
+            return 0;
+        }
+
+        @Override
+        public StepStats probePart(VideoSource source, int part) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public Planned planVideo(ChunkRequest video) {
             throw new UnsupportedOperationException();
         }

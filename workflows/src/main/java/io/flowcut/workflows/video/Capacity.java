@@ -80,6 +80,11 @@ public final class Capacity {
         return Math.max(ChunkConfig.DEFAULT.parallelism(), Math.min(share, MOST_CHUNKS));
     }
 
+    /** Whether so many unfinished videos may leave slots idle, or no backlog, in a step that takes one slot each. */
+    boolean exceeds(int videosLeft) {
+        return videosLeft < offered();
+    }
+
     private int offered() {
         if (Workflow.currentTimeMillis() >= expiresMillis) {
             IntSupplier slots = COUNTER.get().orElse(() -> 0);

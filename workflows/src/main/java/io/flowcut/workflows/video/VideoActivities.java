@@ -106,6 +106,12 @@ public interface VideoActivities {
     /** Reads the whole video once: counts, sizes, digest. Fails with BadInput when there is nothing to label. */
     VideoInfo probe(VideoSource source);
 
+    /** The number of parts of the probe that several workers can do ahead of it; 0 for all but long video files. */
+    int divideProbe(VideoSource source);
+
+    /** Stores one of these, from 0, for the probe to find. */
+    StepStats probePart(VideoSource source, int part);
+
     /** @param config the settings of the video, which say so where one proposer suits all of it */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Planned(VideoPlan plan, PipelineConfig config) {}

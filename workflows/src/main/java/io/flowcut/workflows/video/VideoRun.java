@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Probes a video, asks for its plan, and runs that. {@link ReleasedRun} overrides what earlier releases did in another way. */
 class VideoRun {
+    /** The first {@link io.flowcut.workflows.upgrade.PlanVersion} whose histories may have a divided probe. */
+    private static final int DIVIDES_PROBE = 165;
+
     final VideoWorkflowImpl workflow;
     final VideoRequest request;
 
+    private final Optional<Capacity> capacity;
     private final Optional<IntSupplier> share;
     private Optional<VideoPlan> shown = Optional.empty();
     private @Nullable ChunkPass latest;
@@ -38,7 +42,7 @@ class VideoRun {
     VideoRun(VideoWorkflowImpl workflow, VideoRequest request) {
         this.workflow = workflow;
         this.request = request;
-        Optional<Capacity> capacity = request.videosLeft() > 0 ? Capacity.of(request.config()) : Optional.empty();
+        capacity = request.videosLeft() > 0 ? Capacity.of(request.config()) : Optional.empty();
         share = capacity.map(workers -> () -> workers.chunks(request.videosLeft()));
     }
 
@@ -66,8 +70,13 @@ class VideoRun {
         VideoSource given = request.video();
         FootageConfig footage = config.plan().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
-        return VideoCheckpoint.start(
-                HostRun.onCpu(config).to("Decode and check the video").probe(video), workflow.startedMillis());
+        ActivityStubs<VideoActivities> cpu = HostRun.onCpu(config);
+        boolean divided = video.planVersion() >= DIVIDES_PROBE
+                && capacity.filter(workers -> workers.exceeds(request.videosLeft()))
+                        .isPresent();
+        double seconds = divided ? new ProbePass(workflow, cpu, video).run(share.orElseThrow()) : 0;
+        VideoInfo info = cpu.to("Decode and check the video").probe(video);
+        return VideoCheckpoint.start(info.probedIn(seconds + info.probeSeconds()), workflow.startedMillis());
     }
 
     VideoCheckpoint plan(VideoCheckpoint probed) {

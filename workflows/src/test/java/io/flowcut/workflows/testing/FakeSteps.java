@@ -81,6 +81,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     private final AtomicInteger mostChunkStepsInWork = new AtomicInteger();
     private final AtomicInteger names = new AtomicInteger();
     private volatile Behaviour behaviour = call -> {};
+    private volatile int probeParts;
     private volatile int lines = Integer.MAX_VALUE;
     private volatile List<DeclaredStage> chunkStages = List.of();
     private volatile List<DeclaredStage> videoStages = List.of();
@@ -154,6 +155,11 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         return this;
     }
 
+    public FakeSteps probedInParts(int count) {
+        probeParts = count;
+        return this;
+    }
+
     public FakeSteps inParts(String stage) {
         partStages.add(stage);
         return this;
@@ -204,6 +210,17 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
             chunkStepsInWork.decrementAndGet();
         }
         return new StepStats(step, chunk.frames().size(), 0, 0.5);
+    }
+
+    @Override
+    public int divideProbe(VideoSource source) {
+        return probeParts;
+    }
+
+    @Override
+    public StepStats probePart(VideoSource source, int part) {
+        begin("probePart", source.videoId(), part);
+        return StepStats.timed("probe", 1);
     }
 
     @Override

@@ -254,6 +254,15 @@ class HistoryRecorder {
     }
 
     @Test
+    void videoWhoseProbeIsDivided() throws IOException {
+        try (TestWorkflowEnvironment environment = LabellingWorkers.environment(Capacity.countedBy(() -> 2))) {
+            LabellingWorkers workers = LabellingWorkers.start(environment, steps.probedInParts(6));
+            workers.dataset("dataset").labelDataset(request(1, 3, DatasetConfig.DEFAULT));
+            write("video-divided-probe", workers.client().fetchHistory("dataset/v0"));
+        }
+    }
+
+    @Test
     void datasetPausedAndResumed(TestWorkflowEnvironment environment) throws IOException {
         CountDownLatch resumed = new CountDownLatch(1);
         steps.behave(call -> {

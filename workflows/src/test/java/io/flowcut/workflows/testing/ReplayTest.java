@@ -73,6 +73,7 @@ class ReplayTest {
     void aJobThatFollowsTheWorkersReplays() throws IOException {
         assertReplays("dataset-follows-workers", "dataset");
         assertReplays("video-follows-workers", "dataset/v0");
+        assertReplays("video-divided-probe", "dataset/v0");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowStub;
 import io.temporal.testing.TestWorkflowEnvironment;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -26,7 +27,7 @@ class CapacityTest {
     private final AtomicInteger slots = new AtomicInteger(4);
     private final CountDownLatch released = new CountDownLatch(1);
     private final FakeSteps steps = new FakeSteps().behave(call -> {
-        while (call.step().equals("flow") && released.getCount() > 0) {
+        while (List.of("flow", "probePart").contains(call.step()) && released.getCount() > 0) {
             Activity.getExecutionContext().heartbeat(0);
             LabellingWorkers.pause();
         }
@@ -73,6 +74,19 @@ class CapacityTest {
 
         finish(job);
         assertThat(steps.mostChunkStepsInWork()).isEqualTo(10);
+    }
+
+    @Test
+    void theProbeOfALongRecordingFillsTheSlotsAndEndsAfterAllItsParts() throws Exception {
+        steps.probedInParts(11);
+        DatasetWorkflow job = start(1, DatasetConfig.DEFAULT);
+
+        await(() -> steps.calls("probePart").size() == 8);
+        assertThat(steps.calls("probe")).isEmpty();
+        finish(job);
+
+        assertThat(steps.calls("probePart")).hasSize(11).doesNotHaveDuplicates();
+        assertThat(steps.calls("probe")).hasSize(1);
     }
 
     @Test

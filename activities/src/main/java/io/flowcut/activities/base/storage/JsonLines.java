@@ -20,7 +20,7 @@ import org.apache.commons.lang3.function.FailableSupplier;
  * Closing it without a commit leaves no trace.
  */
 public final class JsonLines implements AutoCloseable {
-    private static final String MEDIA_TYPE = "application/gzip";
+    static final String MEDIA_TYPE = "application/gzip";
     private final ArtifactSink sink;
     private final OutputStream out;
     private int count;
@@ -129,7 +129,7 @@ public final class JsonLines implements AutoCloseable {
         }
     }
 
-    private static FlowCutException unwritable(IOException e) {
+    static FlowCutException unwritable(IOException e) {
         return FlowCutException.storage("JSON lines", "cannot be written: " + e.getMessage(), e);
     }
 

@@ -17,15 +17,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes all frames of a video file once, notes their time stamps, and shows them to a survey. It stores a checkpoint after each
- * {@linkplain Survey#SECTION section}, so that another worker goes on from there.
+ * Decodes all frames of a video file once, notes their time stamps, and shows them to a survey. It stores each {@linkplain Survey#SECTION section}, and begins after those that an
+ * earlier attempt or a {@link DividedProbe} has stored.
  */
 final class DecodingPass {
     private final VideoDecoder first;
     private final FrameSize size;
     private final Orientation orientation;
     private final Optional<Survey> survey;
-    private final Checkpoints<Checkpoint> checkpoints;
+    private final StoredSections<Section> sections;
     private final StepProgress progress;
 
     private long[] timestamps = new long[1024];
@@ -35,15 +35,17 @@ final class DecodingPass {
     private boolean damaged;
 
     /**
+     * @param after the time stamp of the frame before it; 0 for the first section
      * @param keyFrames of the section, counted from its first frame
      * @param warnings of all frames so far, like {@code damaged}
      */
-    record Checkpoint(
+    record Section(
+            long after,
             long[] timestamps,
             int[] keyFrames,
             List<String> warnings,
             boolean damaged,
-            Survey.@Nullable Checkpoint survey) {}
+            Survey.@Nullable Section survey) {}
 
     /** @param first holds the first frame */
     DecodingPass(VideoDecoder first, Optional<Survey> survey, ProbeCache cache, StepProgress progress) {
@@ -53,7 +55,11 @@ final class DecodingPass {
         this.survey = survey;
         this.progress = progress.counting(
                 "frames decoded", Math.max(0, first.container().declaredFrames()));
-        checkpoints = new Checkpoints<>(cache, "decoded " + survey.isPresent(), Checkpoint.class, progress);
+        sections = sections(cache, survey.isPresent(), progress);
+    }
+
+    static StoredSections<Section> sections(ProbeCache cache, boolean surveyed, StepProgress progress) {
+        return new StoredSections<>(cache, "decoded " + surveyed, Section.class, progress);
     }
 
     /**
@@ -63,7 +69,7 @@ final class DecodingPass {
     FileProbe.Frames process(String file, Supplier<VideoDecoder> opener) {
         long declared = first.container().declaredFrames();
         if (declared <= 0 || declared > Survey.SECTION) {
-            checkpoints.restore(this::restore);
+            sections.restore(this::restore);
         }
         long lost = frames == 0 ? decode(first) : resume(file, opener);
         if (lost > 0) {
@@ -80,16 +86,24 @@ final class DecodingPass {
                 Arrays.copyOf(timestamps, frames), keyFrames.stream().toArray(), warnings);
     }
 
-    private void restore(Checkpoint checkpoint) {
-        Arrays.stream(checkpoint.keyFrames).forEach(key -> keyFrames.set(frames + key));
-        Arrays.stream(checkpoint.timestamps).forEach(this::add);
-        warnings = new ArrayList<>(checkpoint.warnings);
-        damaged = checkpoint.damaged;
-        survey.ifPresent(one -> one.restore(Objects.requireNonNull(checkpoint.survey)));
+    private boolean restore(Section section) {
+        // A section that was decoded by itself knows nothing of what is wrong with the frames before.
+        boolean follows = section.after == (frames == 0 ? 0 : timestamps[frames - 1])
+                && section.warnings.containsAll(warnings)
+                && (section.damaged || !damaged);
+        if (!follows) {
+            return false;
+        }
+        Arrays.stream(section.keyFrames).forEach(key -> keyFrames.set(frames + key));
+        Arrays.stream(section.timestamps).forEach(this::add);
+        warnings = new ArrayList<>(section.warnings);
+        damaged = section.damaged;
+        survey.ifPresent(one -> one.add(Objects.requireNonNull(section.survey)));
         progress.finished(frames);
+        return true;
     }
 
-    /** Goes on after the last checkpoint, and returns the number of damaged packets in the file. */
+    /** Goes on after the last section, and returns the number of damaged packets in the file. */
     private long resume(String file, Supplier<VideoDecoder> opener) {
         FileProbe.Frames known = found();
         // What a decoder makes of damage depends on all frames before, so it must not seek then.
@@ -113,18 +127,21 @@ final class DecodingPass {
                     warnings.add("the size changes to " + decoder.size() + " at frame " + frames
                             + "; all frames are labelled at " + size + ", the size of the first");
                 }
-                Optional<Survey.Checkpoint> surveyed = survey.flatMap(one ->
+                Optional<Survey.Section> surveyed = survey.flatMap(one ->
                         one.add(SmallImage.of(decoder.frame(), size.turned(orientation), converter), orientation));
                 keyFrames.set(frames, decoder.isKeyFrame());
                 add(decoder.timestamp());
                 if (frames % Survey.SECTION == 0) {
                     int begin = frames - Survey.SECTION;
-                    checkpoints.keep(new Checkpoint(
-                            Arrays.copyOfRange(timestamps, begin, frames),
-                            keyFrames.get(begin, frames).stream().toArray(),
-                            warnings,
-                            decoder.damaged() > 0,
-                            surveyed.orElse(null)));
+                    sections.keep(
+                            begin / Survey.SECTION,
+                            new Section(
+                                    begin == 0 ? 0 : timestamps[begin - 1],
+                                    Arrays.copyOfRange(timestamps, begin, frames),
+                                    keyFrames.get(begin, frames).stream().toArray(),
+                                    warnings,
+                                    decoder.damaged() > 0,
+                                    surveyed.orElse(null)));
                 }
                 progress.finished(frames);
             } while (decoder.next());

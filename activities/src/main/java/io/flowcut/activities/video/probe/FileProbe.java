@@ -69,7 +69,7 @@ public record FileProbe(
         String file = place.toString();
         FootageConfig settings = selection.source().settings();
         VideoBytes bytes = bytes();
-        Supplier<VideoDecoder> opener = () -> new VideoDecoder(bytes, file, new Codecs(storage.extraCodecs()), THREADS);
+        Supplier<VideoDecoder> opener = decoders(bytes, THREADS);
         try (VideoDecoder decoder = opener.get()) {
             if (!decoder.next()) {
                 throw FlowCutException.badInput(file, "the video has no frame that can be decoded");
@@ -119,7 +119,25 @@ public record FileProbe(
         }
     }
 
-    private VideoBytes bytes() {
+    Supplier<VideoDecoder> decoders(VideoBytes bytes, int threads) {
+        return () -> new VideoDecoder(bytes, entry.location().toString(), new Codecs(storage.extraCodecs()), threads);
+    }
+
+    /** The frames by their packets, if these tell them and are more than so many. */
+    Optional<Frames> listIfLongerThan(int frames) {
+        VideoBytes bytes = bytes();
+        try (VideoDecoder decoder = decoders(bytes, 1).get()) {
+            long declared = decoder.container().declaredFrames();
+            if ((declared > 0 && declared <= frames) || decoder.container().isRaw() || !decoder.next()) {
+                return Optional.empty();
+            }
+            decoder.size().check(entry.location().toString());
+            LengthLimit.ofThisProcess().check(entry.location().toString(), declared, entry.size());
+            return list(bytes, decoder.timestamp()).filter(all -> all.timestamps().length > frames);
+        }
+    }
+
+    VideoBytes bytes() {
         Location place = entry.location();
         if (place.path().isEmpty() && entry.size() > VideoBytes.LARGEST_COPY) {
             return new VideoBytes.InBlocks(storage, entry);
@@ -188,7 +206,11 @@ public record FileProbe(
         return new VideoContainer(bytes, entry.location().toString(), new Codecs(storage.extraCodecs()));
     }
 
-    private String digest(VideoBytes bytes) {
+    /** To remember that of a small file would cost more requests than it saves. */
+    String digest(VideoBytes bytes) {
+        if (entry.size() > VideoBytes.LARGEST_COPY) {
+            return new FileDigest(storage, entry, cache.ofFile(entry), progress).find();
+        }
         try (InputStream in = bytes.open()) {
             return new Sha256()
                     .stream(in, progress.countingBytes("hashed", entry.size())).hex();

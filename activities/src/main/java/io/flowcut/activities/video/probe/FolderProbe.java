@@ -1,5 +1,7 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -31,16 +33,18 @@ final class FolderProbe {
     /** Damaged frames that the warning names. */
     private static final int NAMED = 3;
 
-    private final Storage storage;
     private final boolean decodes;
-    private final ImageDecoder decoder = new ImageDecoder();
     private final LevelRange levels = new LevelRange();
 
     /** Empty where the frames have to be looked at later, when it is known how they are read and which of them are wanted. */
     private Optional<Survey> survey;
 
     private final List<VideoIndex.Frame> frames = new ArrayList<>();
-    private final List<FlowCutException> damaged = new ArrayList<>();
+
+    /** The positions of these among the files. */
+    private final List<Integer> kept = new ArrayList<>();
+
+    private String firstDamage = "";
     private final List<String> damagedNames = new ArrayList<>();
     /** The sizes of the frames as they are stored and as they are shown, each with the first file that has it. */
     private final Map<FrameSize, String> stored = new LinkedHashMap<>();
@@ -49,29 +53,41 @@ final class FolderProbe {
     private boolean turned;
     private boolean unusual;
 
+    private FolderProbe(boolean decodes, boolean whole) {
+        this.decodes = decodes;
+        survey = whole ? Optional.of(new Survey()) : Optional.empty();
+    }
+
     /**
      * @param decodes whether every frame is decoded, which finds damage that the structure of a file does not show
      * @param whole whether all frames and pixels are wanted
      */
-    FolderProbe(Storage storage, boolean decodes, boolean whole) {
-        this.decodes = decodes;
-        survey = whole ? Optional.of(new Survey()) : Optional.empty();
-        this.storage = storage;
+    static VideoProber.Result probe(
+            Storage storage,
+            FolderLayout.Frames chosen,
+            ProbeCache cache,
+            boolean decodes,
+            boolean whole,
+            StepProgress progress) {
+        // A resumed probe has run no constructor.
+        NativeLibraries.load();
+        ImageDecoder decoder = new ImageDecoder();
+        int files = chosen.files().size();
+        boolean resumes = cache.settled() && files >= Checkpoint.WORTHWHILE;
+        return Checkpoint.run(cache.store(), cache.key("folder " + decodes), resumes, progress, checkpoint -> {
+            FolderProbe finished = checkpoint.loop(
+                    "frames read",
+                    files,
+                    () -> new FolderProbe(decodes, whole),
+                    (probe, position) -> probe.add(storage, decoder, chosen, position));
+            return finished.result(storage, chosen, progress);
+        });
     }
 
-    VideoProber.Result probe(FolderLayout.Frames chosen, StepProgress progress) {
+    private VideoProber.Result result(Storage storage, FolderLayout.Frames chosen, StepProgress progress) {
         List<FileSystem.Entry> files = chosen.files();
-        StepProgress read = progress.counting("frames read", files.size());
-        List<Integer> kept = new ArrayList<>();
-        for (int i = 0; i < files.size(); i++) {
-            add(files.get(i).location(), chosen.page());
-            if (frames.size() > kept.size()) {
-                kept.add(i);
-            }
-            read.finished(frames.size());
-        }
         if (frames.isEmpty()) {
-            throw damaged.get(0);
+            throw new FlowCutException(ErrorType.BAD_INPUT, firstDamage);
         }
         List<String> warnings = new ArrayList<>(chosen.warnings());
         boolean upright = turned || unusual;
@@ -99,21 +115,22 @@ final class FolderProbe {
                 times.interval(),
                 times.seconds(),
                 calibration.pixelAspect());
-        if (!damaged.isEmpty()) {
-            String cause = StringUtils.substringAfterLast(damaged.get(0).getMessage(), ": ");
+        if (!damagedNames.isEmpty()) {
+            String cause = StringUtils.substringAfterLast(firstDamage, ": ");
             warnings.add("left out, since damaged: " + FolderListing.some(damagedNames, NAMED) + " (" + cause + ")");
         }
         return new VideoProber.Result(
                 index.digest(), size, index, warnings, Optional.empty(), survey, calibration.pixelSize());
     }
 
-    private void add(Location place, int page) {
+    private void add(Storage storage, ImageDecoder decoder, FolderLayout.Frames chosen, int position) {
+        Location place = chosen.files().get(position).location();
         String file = place.toString();
         byte[] content;
         ImageDecoder.Seen seen;
         try {
             content = FolderFrames.read(storage, place);
-            byte[] encoded = FolderFrames.beginningWith(page, place, content);
+            byte[] encoded = FolderFrames.beginningWith(chosen.page(), place, content);
             seen = decoder.look(file, encoded, levels);
             boolean otherSize = !stored.isEmpty() && !stored.containsKey(seen.stored());
             if (levels.isNarrow() || !seen.orientation().equals(Orientation.AS_STORED) || otherSize) {
@@ -125,7 +142,7 @@ final class FolderProbe {
             }
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
-            damaged.add(e);
+            firstDamage = damagedNames.isEmpty() ? String.valueOf(e.getMessage()) : firstDamage;
             damagedNames.add(place.name());
             return;
         }
@@ -137,6 +154,7 @@ final class FolderProbe {
         shown.putIfAbsent(upright, file);
         turned |= !seen.orientation().equals(Orientation.AS_STORED);
         unusual |= !seen.usual();
+        kept.add(position);
         frames.add(new VideoIndex.Frame(place.name(), Sha256.of(content)));
     }
 }

@@ -2,6 +2,7 @@ package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameTimes;
@@ -117,9 +118,16 @@ final class FolderVideos {
     private boolean gives(FolderLayout layout, VideoSource plane, String digest) {
         try {
             FolderLayout.Frames frames = layout.choose(plane.settings());
-            FolderProbe probe = new FolderProbe(storage, /* decodes= */ true, /* whole= */ false);
+            ProbeCache unused = ProbeCache.unused(storage.artifacts());
             return ProbeCache.of(storage.artifacts(), clock, frames.files(), plane.choice())
-                    .digest(() -> probe.probe(frames, any -> {}).digest())
+                    .digest(() -> FolderProbe.probe(
+                                    storage,
+                                    frames,
+                                    unused,
+                                    /* decodes= */ true,
+                                    /* whole= */ false,
+                                    any -> SignOfLife.give())
+                            .digest())
                     .equals(digest);
         } catch (FlowCutException e) {
             // What is refused now was not labelled this way.

@@ -63,7 +63,13 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
         }
     }
 
-    /** The SHA-256 of the file, which is computed unless it is remembered. */
+    /** For what holds of one of its files, whichever frames and pixels are chosen. */
+    ProbeCache ofFile(Entry file) {
+        return new ProbeCache(
+                store, new Sha256().text(VERSION).text("").state(file).hex(), settled);
+    }
+
+    /** The digest of the files, which is computed unless it is remembered. */
     String digest(Supplier<String> compute) {
         return settled
                 ? StoredJson.computeIfAbsent(store, key("digest"), String.class, compute)

@@ -199,9 +199,8 @@ final class StackProbe {
     private String content(String name) {
         return contents.computeIfAbsent(name, any -> {
             FileSystem.Entry file = file(name);
-            return ProbeCache.of(storage.artifacts(), clock, List.of(file), Optional.empty())
-                    .digest(() ->
-                            Sha256.of(storage.files(), file.location(), progress.countingBytes("hashed", file.size())));
+            ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, List.of(file), Optional.empty());
+            return new FileDigest(storage, file, cache, progress).find();
         });
     }
 

@@ -1,11 +1,9 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.survey.Bars;
-import io.flowcut.activities.video.survey.Grey;
 import io.flowcut.activities.video.survey.Pace;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.Box;
@@ -18,62 +16,53 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.bytedeco.opencv.global.opencv_core;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over the chosen frames of a video, in order: it finds repeats, idle frames, bars, overlays and slow motion. A long video is surveyed in
- * sections, each of which begins anew, so that a survey which is resumed finds the same.
+ * sections, each of which begins anew, so that they may be surveyed by different workers.
  */
 final class Survey {
     /** The frames of a section: seven minutes of video, which take a minute or two. */
     static final int SECTION = 10_000;
 
     private final List<SurveySection.Found> finished = new ArrayList<>();
-    private SurveySection section = new SurveySection();
+    private SurveySection section = new SurveySection(0);
+
+    /** Of the finished sections together, since a bar has to last through the whole video. */
     private @Nullable Bars bars;
+
     private int frames;
 
-    /** @param bars of all frames so far, since a bar has to last through the whole video */
-    record Checkpoint(SurveySection.Found section, Bars.Counts bars) {}
+    record Section(SurveySection.Found found, Bars.Counts bars) {}
 
-    Survey() {
-        NativeLibraries.load();
-        // The images are small: OpenCV's threads would spend more time waiting for each other than they save.
-        opencv_core.setNumThreads(1);
+    /** Takes the next frame, which is stored in this orientation. Returns the section that ends with it, if any does. */
+    Optional<Section> add(SmallImage image, Orientation orientation) {
+        section.add(image, orientation);
+        return section.frames() == SECTION ? endSection() : Optional.empty();
     }
 
-    /** Takes the next frame, which is stored in this orientation. Returns a checkpoint if it is the last of a section. */
-    Optional<Checkpoint> add(SmallImage image, Orientation orientation) {
-        Grey grey = image.grey(orientation);
-        section.add(image, grey);
+    private Optional<Section> endSection() {
+        Optional<Section> ended = section.frames() > 0 ? Optional.of(section.finish()) : Optional.empty();
+        ended.ifPresent(this::add);
+        return ended;
+    }
+
+    /** Takes the next section as a whole. */
+    void add(Section next) {
+        finished.add(next.found);
         if (bars == null) {
-            bars = new Bars(grey.width(), grey.height());
+            bars = Bars.of(next.bars);
+        } else {
+            bars.add(next.bars);
         }
-        bars.add(grey);
-        frames++;
-        return section.frames() == SECTION
-                ? Optional.of(new Checkpoint(endSection(), bars.counts()))
-                : Optional.empty();
-    }
-
-    private SurveySection.Found endSection() {
-        SurveySection.Found found = section.finish();
-        finished.add(found);
-        section = new SurveySection();
-        return found;
-    }
-
-    /** Takes the next section, as an earlier survey of the same frames has found it. */
-    void restore(Checkpoint checkpoint) {
-        finished.add(checkpoint.section);
-        bars = new Bars(checkpoint.bars);
-        frames += checkpoint.section.frames();
+        frames += next.found.frames();
+        section = new SurveySection(frames);
     }
 
     /** How many it has taken. */
     int frames() {
-        return frames;
+        return frames + section.frames();
     }
 
     /** A set of frames of each section, as one of the whole video. */
@@ -88,6 +77,7 @@ final class Survey {
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */
     Optional<Box> withoutBars(Box region) {
+        endSection();
         return Objects.requireNonNull(bars)
                 .finish(region)
                 .filter(image -> Math.min(image.width(), image.height()) >= FrameSize.SMALLEST);
@@ -108,9 +98,7 @@ final class Survey {
      * @param rate of these, a second
      */
     Found finish(View.Layout seen, double rate, FootageConfig settings) {
-        if (section.frames() > 0) {
-            endSection();
-        }
+        endSection();
         LabelledFrames labelled = seen.labelled();
         int[] distinct = joined(SurveySection.Found::distinct).stream().toArray();
         int[] spans = settings.autoStride()

@@ -1,5 +1,9 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.image.Orientation;
+import io.flowcut.activities.video.survey.Bars;
 import io.flowcut.activities.video.survey.Grey;
 import io.flowcut.activities.video.survey.Overlays;
 import io.flowcut.activities.video.survey.Pace;
@@ -7,11 +11,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinTask;
+import org.bytedeco.opencv.global.opencv_core;
 import org.jspecify.annotations.Nullable;
 
-/** The detectors of a {@link Survey} that compare a frame with those before it, for one section of a video. They know nothing of other sections. */
-final class SurveySection {
+/** The detectors of a {@link Survey} for one section of a video. They know nothing of other sections. */
+final class SurveySection implements Checkpoint.Concurrent {
+    private final int firstFrame;
+    private @Nullable Bars bars;
     private final RepeatFinder repeats = new RepeatFinder();
     private final IdleFinder pauses = new IdleFinder();
     private final Pace pace = new Pace();
@@ -33,8 +41,20 @@ final class SurveySection {
      */
     record Found(int frames, long[] distinct, long[] idle, long[] steps, Overlays.Found overlays) {}
 
-    /** @param grey the light part of the image, upright */
-    void add(SmallImage image, Grey grey) {
+    SurveySection(int firstFrame) {
+        this.firstFrame = firstFrame;
+        NativeLibraries.load();
+        // The images are small: OpenCV's threads would spend more time waiting for each other than they save.
+        opencv_core.setNumThreads(1);
+    }
+
+    /** Takes the next frame, which is stored in this orientation. */
+    void add(SmallImage image, Orientation orientation) {
+        Grey grey = image.grey(orientation);
+        if (bars == null) {
+            bars = new Bars(grey.width(), grey.height(), firstFrame);
+        }
+        bars.add(grey);
         repeats.add(image);
         pauses.add(image);
         frames++;
@@ -52,7 +72,7 @@ final class SurveySection {
         List<Grey> batch = List.copyOf(waiting);
         int first = frames - batch.size();
         waiting.clear();
-        awaitMotion();
+        awaitBackgroundWork();
         motion = ForkJoinTask.adapt(() -> addMotion(first, batch)).fork();
     }
 
@@ -63,22 +83,25 @@ final class SurveySection {
         });
     }
 
-    private void awaitMotion() {
+    @Override
+    public void awaitBackgroundWork() {
         if (motion != null) {
             motion.join();
+            motion = null;
         }
     }
 
-    Found finish() {
+    Survey.Section finish() {
         beginMotion();
-        awaitMotion();
+        awaitBackgroundWork();
         BitSet distinct = new BitSet();
         Arrays.stream(repeats.finish()).forEach(distinct::set);
-        return new Found(
+        Found found = new Found(
                 frames,
                 distinct.toLongArray(),
                 pauses.finish().toLongArray(),
                 steps.toLongArray(),
                 overlays.finish(frames));
+        return new Survey.Section(found, Objects.requireNonNull(bars).counts());
     }
 }

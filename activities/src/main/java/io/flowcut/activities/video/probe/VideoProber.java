@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public record VideoProber(Storage storage, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(VideoProber.class);
+    private static final int MOST_LISTINGS = 3;
 
     public VideoProber(Storage storage) {
         this(storage, Clock.systemUTC());
@@ -124,7 +125,7 @@ public record VideoProber(Storage storage, Clock clock) {
             return views.process(stack.probe(source, /* decodes= */ true));
         }
         Function<FileProbe.Effort, Result> read = effort -> entry.folder()
-                ? new FolderProbe(storage, effort == FileProbe.Effort.DECODE, whole).probe(files, progress)
+                ? FolderProbe.probe(storage, files, cache, effort == FileProbe.Effort.DECODE, whole, progress)
                 : new FileProbe(storage, entry, selection, cache, progress).probe(effort);
         if (!whole) {
             Result listed = read.apply(FileProbe.Effort.LIST);
@@ -138,6 +139,34 @@ public record VideoProber(Storage storage, Clock clock) {
             }
         }
         return views.process(read.apply(FileProbe.Effort.DECODE));
+    }
+
+    /** The number of parts that several workers can do ahead of {@link #probe}, as {@link DividedProbe} describes; 0 where there are none. */
+    public int divide(VideoSource source, StepProgress progress) {
+        // Listing the packets cannot resume. Where workers do not live long enough for it, the probe does without.
+        return progress.attempt() > MOST_LISTINGS
+                ? 0
+                : divisible(source, progress).map(DividedProbe::divide).orElse(0);
+    }
+
+    public void probePart(VideoSource source, int part, StepProgress progress) {
+        divisible(source, progress).ifPresent(probe -> probe.process(part));
+    }
+
+    private Optional<DividedProbe> divisible(VideoSource source, StepProgress progress) {
+        FileSystem.Entry entry = entry(source);
+        if (entry.folder()
+                || entry.size() < DividedProbe.SMALLEST_FILE
+                || source.settings().restricts()
+                || new StackProbe(storage, entry, clock, progress).applies()) {
+            return Optional.empty();
+        }
+        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, List.of(entry), source.choice());
+        if (!cache.settled() || cache.store().has(cache.key())) {
+            return Optional.empty();
+        }
+        return Optional.of(new DividedProbe(
+                new FileProbe(storage, entry, new Selection(source, storage.artifacts()), cache, progress)));
     }
 
     /** Counts the frames to label, as a rule without decoding them. It fails as {@link #probe} does. */

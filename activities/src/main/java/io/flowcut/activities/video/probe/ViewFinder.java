@@ -55,19 +55,20 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         Survey survey = new Survey();
         View view = new View(layout.starts(), layout);
         StepProgress surveyed = progress.counting("frames surveyed", view.frames());
-        var checkpoints = new Checkpoints<>(
-                cache, "surveyed " + video.frames() + " " + layout.region(), Survey.Checkpoint.class, progress);
+        var sections = new StoredSections<>(
+                cache, "surveyed " + video.frames() + " " + layout.region(), Survey.Section.class, progress);
         if (view.frames() > Survey.SECTION) {
-            checkpoints.restore(checkpoint -> {
-                survey.restore(checkpoint);
+            sections.restore(section -> {
+                survey.add(section);
                 surveyed.finished(survey.frames());
+                return true;
             });
         }
         try (FrameSource frames =
                 new ViewFrames(side -> VideoIndex.open(video, storage, side), view, WorkingFrames.REDUCED)) {
             for (int frame = survey.frames(); frame < view.frames(); frame++) {
                 survey.add(SmallImage.of(frames.read(frame)), Orientation.AS_STORED)
-                        .ifPresent(checkpoints::keep);
+                        .ifPresent(section -> sections.keep(survey.frames() / Survey.SECTION - 1, section));
                 surveyed.finished(frame + 1);
             }
         }

@@ -64,13 +64,17 @@ public final class Bars {
     private final double[] rowDetail;
 
     private final double[] columnDetail;
+    /** The frame of the video that it takes first. */
+    private final int firstFrame;
+
     private int frames;
     private boolean black = true;
 
     /** Whether any line is still blank enough for a bar. None becomes so again, so the counting ends when none is. */
     private boolean possible = true;
 
-    public Bars(int width, int height) {
+    public Bars(int width, int height, int firstFrame) {
+        this.firstFrame = firstFrame;
         this.width = width;
         this.height = height;
         differs = new int[width * height];
@@ -86,15 +90,23 @@ public final class Bars {
      */
     public record Counts(int frames, boolean black, int[] differs, double[] rowDetail, double[] columnDetail) {}
 
-    /** Goes on after these. */
-    public Bars(Counts counts) {
-        this(counts.columnDetail.length, counts.rowDetail.length);
-        frames = counts.frames;
-        black = counts.black;
-        possible = counts.differs.length > 0;
-        System.arraycopy(counts.differs, 0, differs, 0, counts.differs.length);
-        System.arraycopy(counts.rowDetail, 0, rowDetail, 0, height);
-        System.arraycopy(counts.columnDetail, 0, columnDetail, 0, width);
+    /** Begins with those of a video's first frames. */
+    public static Bars of(Counts counts) {
+        Bars bars = new Bars(counts.columnDetail.length, counts.rowDetail.length, 0);
+        bars.add(counts);
+        return bars;
+    }
+
+    /** Takes those of the next frames. */
+    public void add(Counts counts) {
+        possible &= counts.differs.length > 0;
+        if (possible) {
+            Arrays.setAll(differs, i -> differs[i] + counts.differs[i]);
+        }
+        Arrays.setAll(rowDetail, i -> rowDetail[i] + counts.rowDetail[i]);
+        Arrays.setAll(columnDetail, i -> columnDetail[i] + counts.columnDetail[i]);
+        black &= counts.black;
+        frames += counts.frames;
     }
 
     public Counts counts() {
@@ -111,7 +123,7 @@ public final class Bars {
                 possible = hasBlankLine();
             }
         }
-        int every = frames < SETTLED ? DETAIL_EVERY : LATER_DETAIL_EVERY;
+        int every = firstFrame + frames < SETTLED ? DETAIL_EVERY : LATER_DETAIL_EVERY;
         if (frames++ % every == 0) {
             try (Mat levels = frame.mat()) {
                 addDetail(levels, /* rows= */ true, every / DETAIL_EVERY, rowDetail);

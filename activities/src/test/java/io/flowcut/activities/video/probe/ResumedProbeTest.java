@@ -3,13 +3,21 @@ package io.flowcut.activities.video.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -17,7 +25,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,5 +86,77 @@ class ResumedProbeTest {
         assertThat(reported.stream().filter(frames -> frames == Survey.SECTION / 2))
                 .as("passes over the first section")
                 .hasSize(2 - stoppedInPass);
+    }
+
+    /** Noise keeps the file large enough to be divided. */
+    private static RgbImage noisy(int number) {
+        byte[] pixels = new byte[3 * SIDE * SIDE];
+        new Random(number).nextBytes(pixels);
+        return new RgbImage(SIDE, SIDE, pixels);
+    }
+
+    private static VideoProber prober() {
+        return new VideoProber(new LocalStorage(new MemoryStore()), LATER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"matroska, false", "mp4, true"})
+    void partsInAnyOrderLeaveTheProbeNothingToDecodeUnlessTheFileIsDamaged(String format, boolean damaged)
+            throws Exception {
+        Path file = TestVideo.mpeg4(format, SIDE, SIDE)
+                .withBFrames()
+                .keyEvery(70)
+                .showing(ResumedProbeTest::noisy)
+                .write(folder.resolve("long"), FRAMES);
+        if (damaged) {
+            byte[] bytes = Files.readAllBytes(file);
+            Arrays.fill(bytes, bytes.length / 4, bytes.length / 4 + 20_000, (byte) 0);
+            Files.write(file, bytes);
+        }
+        VideoSource source = new VideoSource("long", file.toUri().toString(), Optional.empty());
+        VideoProber prober = prober();
+
+        assertThat(prober.divide(source, done -> {})).isEqualTo(3);
+        List.of(2, 0, 1).forEach(part -> prober.probePart(source, part, done -> {}));
+        List<Integer> reported = new ArrayList<>();
+        VideoInfo divided = prober.probe(source, reported::add);
+
+        assertThat(divided).isEqualTo(prober().probe(source));
+        assertThat(reported.contains(Survey.SECTION / 2)).isEqualTo(damaged);
+        assertThat(reported.contains(Survey.SECTION + 100)).isEqualTo(damaged);
+        assertThat(prober.divide(source, done -> {}))
+                .as("parts of a known video")
+                .isZero();
+    }
+
+    @Test
+    void aFolderOfFramesIsReadByOneWorkerAfterAnother() throws Exception {
+        for (int number = 0; number < Checkpoint.WORTHWHILE; number++) {
+            Files.write(
+                    folder.resolve(number + ".jpg"),
+                    number == 5 ? new byte[9] : ImageEncoder.jpeg(noisy(number / 2), SIDE, SIDE));
+        }
+        VideoSource source = new VideoSource("frames", folder.toUri().toString(), Optional.empty());
+        VideoProber prober = prober();
+
+        VideoInfo resumed = Preemptions.survive(301, progress -> prober.probe(source, progress));
+
+        assertThat(resumed).isEqualTo(prober().probe(source));
+        assertThat(resumed.warnings()).anyMatch(warning -> warning.contains("5.jpg"));
+    }
+
+    @Test
+    void theDigestOfALargeFileIsContinuedByAnotherWorker() throws Exception {
+        byte[] content = new byte[50_000_001];
+        new Random(1).nextBytes(content);
+        Storage storage = new LocalStorage(new MemoryStore());
+        FileSystem.Entry file = storage.files()
+                .stat(Location.of(Files.write(folder.resolve("large"), content)))
+                .orElseThrow();
+        ProbeCache cache = ProbeCache.of(storage.artifacts(), LATER, List.of(file), Optional.empty());
+
+        String digest = Preemptions.survive(1, progress -> new FileDigest(storage, file, cache, progress).find());
+
+        assertThat(digest).isEqualTo(Sha256.of(content));
     }
 }

@@ -1,0 +1,124 @@
+package io.flowcut.activities.video.probe;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Orientation;
+import io.flowcut.activities.video.FileCursor;
+import io.flowcut.activities.video.decode.FrameConverter;
+import io.flowcut.activities.video.decode.VideoDecoder;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets several workers share the probe of a long video file. One lists its packets. Then each part is an activity of its own: the first one computes the
+ * digest, and the others decode and survey some sections. They only fill the {@link ProbeCache}. The probe that follows does whatever they have left, such
+ * as the frames from the first damage on, so its result is the same with and without them.
+ */
+record DividedProbe(FileProbe file) {
+    /** It bounds the workflow's history, and how often the list of packets is read. */
+    private static final int MOST_PARTS = 100;
+
+    /** A smaller file is decoded in moments, and is not opened for this. */
+    static final long SMALLEST_FILE = 1 << 20;
+
+    /** The number of parts; 0 for a file that is short, or whose packets do not tell its frames. */
+    int divide() {
+        Optional<FileProbe.Frames> packets = packets().or(() -> {
+            Optional<FileProbe.Frames> listed = file.listIfLongerThan(Survey.SECTION);
+            listed.ifPresent(frames -> StoredJson.keep(file.cache().store(), packetsKey(), frames));
+            return listed;
+        });
+        return packets.map(frames -> 1 + decodingParts(frames)).orElse(0);
+    }
+
+    private Optional<FileProbe.Frames> packets() {
+        return StoredJson.find(file.cache().store(), packetsKey(), FileProbe.Frames.class);
+    }
+
+    private String packetsKey() {
+        return file.cache().key("packets");
+    }
+
+    private static int sections(FileProbe.Frames frames) {
+        return (frames.timestamps().length - 1) / Survey.SECTION + 1;
+    }
+
+    private static int decodingParts(FileProbe.Frames frames) {
+        return Math.min(MOST_PARTS - 1, sections(frames));
+    }
+
+    void process(int part) {
+        if (part == 0) {
+            file.digest(file.bytes());
+        } else {
+            packets().ifPresent(frames -> {
+                int parts = decodingParts(frames);
+                decode(frames, sections(frames) * (part - 1) / parts, sections(frames) * part / parts);
+            });
+        }
+    }
+
+    private void decode(FileProbe.Frames listed, int first, int end) {
+        StoredSections<DecodingPass.Section> stored =
+                DecodingPass.sections(file.cache(), /* surveyed= */ true, file.progress());
+        for (int number = first; number < end; number++) {
+            if (stored.find(number).isEmpty()) {
+                Optional<DecodingPass.Section> section = section(listed, number * Survey.SECTION);
+                if (section.isEmpty()) {
+                    return;
+                }
+                stored.keep(number, section.get());
+            }
+        }
+    }
+
+    /** Empty unless its frames are whole, those of the list, and of the first frame's size. */
+    private Optional<DecodingPass.Section> section(FileProbe.Frames listed, int first) {
+        long[] timestamps = listed.timestamps();
+        int end = Math.min(timestamps.length, first + Survey.SECTION);
+        StepProgress decoded = file.progress().counting("frames decoded", end - first);
+        try (FileCursor cursor = new FileCursor(
+                        timestamps,
+                        listed.keyFrames(),
+                        /* rising= */ true,
+                        /* damaged= */ false,
+                        file.decoders(file.bytes(), 1));
+                FrameConverter converter = new FrameConverter()) {
+            if (!cursor.moveTo(0, /* skip= */ false, passed -> {})) {
+                return Optional.empty();
+            }
+            FrameSize size = cursor.decoder().size();
+            Orientation orientation = cursor.decoder().orientation();
+            if (first > 0 && !cursor.moveTo(first, /* skip= */ false, passed -> decoded.finished(0))) {
+                return Optional.empty();
+            }
+            VideoDecoder decoder = cursor.decoder();
+            // Frames that depend on those before a seek may be reported as damaged. The section before tells whether
+            // they are.
+            long bySeeking = first == 0 ? 0 : decoder.damaged();
+            SurveySection survey = new SurveySection(first);
+            BitSet keyFrames = new BitSet();
+            for (int frame = first; frame < end; frame++) {
+                if (decoder.timestamp() != timestamps[frame] || !decoder.size().equals(size)) {
+                    return Optional.empty();
+                }
+                survey.add(SmallImage.of(decoder.frame(), size.turned(orientation), converter), orientation);
+                keyFrames.set(frame - first, decoder.isKeyFrame());
+                if (decoder.next() != (frame + 1 < timestamps.length) || decoder.damaged() > bySeeking) {
+                    return Optional.empty();
+                }
+                decoded.finished(frame + 1 - first);
+            }
+            return Optional.of(new DecodingPass.Section(
+                    first == 0 ? 0 : timestamps[first - 1],
+                    Arrays.copyOfRange(timestamps, first, end),
+                    keyFrames.stream().toArray(),
+                    List.of(),
+                    /* damaged= */ false,
+                    survey.finish()));
+        }
+    }
+}
