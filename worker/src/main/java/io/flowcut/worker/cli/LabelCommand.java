@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
             "",
             "Some options need a model, which you download once:",
             "  --detector                     flowcut models add facebook/detr-resnet-50",
+            "                                 flowcut models add facebook/sam2.1-hiera-tiny",
             "  --prompts, --preset best       flowcut models add facebook/sam2.1-hiera-tiny",
             "  --learn-from boxes or points   flowcut models add facebook/sam2.1-hiera-tiny",
             "  --classes without --detector   flowcut models add google/siglip2-base-patch16-224",
