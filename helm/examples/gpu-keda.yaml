@@ -31,7 +31,7 @@ pools:
   gpu:
     queues: [gpu, training]
     image:
-      tag: 0.3.0-cuda
+      tag: 0.4.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: &gpu
       requests:
@@ -65,7 +65,7 @@ pools:
   ondemand:
     enabled: true
     image:
-      tag: 0.3.0-cuda
+      tag: 0.4.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: *gpu
     tolerations:
