@@ -14,11 +14,9 @@ FROM ${BUILDER} AS jdk
 RUN mkdir -p /usr/share/man/man1 && apt-get update \
     && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils ca-certificates curl unzip \
     && rm -rf /var/lib/apt/lists/*
-# Debian's JDK only links to its authorities and to the licences.
-RUN jlink --add-modules java.se,jdk.unsupported,jdk.httpserver,jdk.management,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.zipfs,jdk.net,jdk.naming.dns,jdk.localedata \
-        --strip-debug --no-header-files --no-man-pages --include-locales en --output /opt/java \
-    && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts \
-    && /opt/java/bin/java -Xshare:dump
+COPY worker/src/main/assembly/link-java /usr/local/bin/
+# The image trusts the authorities of its builder, which are newer than those in the JDK's modules.
+RUN link-java /opt/java && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts
 WORKDIR /build
 
 FROM jdk AS build

@@ -238,9 +238,13 @@
   </build>
 
   <profiles>
-    <!-- The program to unpack and start, with all engines: ./mvnw -Prelease -Dmaven.test.skip=true package -->
+    <!-- The program to unpack and start, with all engines and a Java runtime: ./mvnw -Prelease -Dmaven.test.skip=true package -->
     <profile>
       <id>release</id>
+      <properties>
+        <archive.format>tar.gz</archive.format>
+        <archive.java.skip>false</archive.java.skip>
+      </properties>
       <!-- For the list of third parties: the archive has PyTorch beside the class path. -->
       <dependencies>
         <dependency>
@@ -297,6 +301,24 @@
                   </arguments>
                 </configuration>
               </execution>
+              <execution>
+                <id>java-of-the-archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${archive.java.skip}</skip>
+                  <executable>${project.basedir}/src/main/assembly/link-java</executable>
+                  <arguments>
+                    <argument>${project.build.directory}/archive/java</argument>
+                    <argument>${native.platform}</argument>
+                  </arguments>
+                  <environmentVariables>
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                  </environmentVariables>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
@@ -314,6 +336,9 @@
                   <finalName>flowcut-${project.version}</finalName>
                   <!-- It is too large for a Maven repository. -->
                   <attach>false</attach>
+                  <formats>
+                    <format>${archive.format}</format>
+                  </formats>
                   <descriptors>
                     <descriptor>src/main/assembly/release.xml</descriptor>
                   </descriptors>

@@ -27,11 +27,13 @@ from run_commands import ROOT
 RELEASE = ROOT / "target/release"
 VERSION = re.search("<revision>(.*)</revision>", (ROOT / "pom.xml").read_text())[1]
 EXAMPLES = run_commands.blocks(ROOT / "docs/applications.md")
-# The image's runtime has no compiler and none of the JDK's other tools.
-JRE = ROOT / "worker/target/image/rootfs/opt/java"
+IMAGE = ROOT / "worker/target/image/rootfs"
 MODULES = ("workflows", "mlflow", "activities", "worker")
 QUICK = "-XX:TieredStopAtLevel=1"
 NO_ACCOUNT = 54321
+# All that the archive may ask of a Linux: glibc, the C++ runtime, zlib and libudev.
+SYSTEM_LIBRARIES = r"lib(c|m|dl|rt|pthread|stdc\+\+|gcc_s|z|udev)\.so\.\d+"
+LAUNCHER_TOOLS = ("dirname", "head", "locale", "readlink", "sed")
 
 # "What is public" of docs/applications.md, as japicmp's filters.
 PUBLIC = [
@@ -87,6 +89,11 @@ def beside(module, kind):
     return RELEASE / f"maven/io/flowcut/flowcut-{module}/{VERSION}/flowcut-{module}-{VERSION}-{kind}.jar"
 
 
+def for_this_version(example: str) -> str:
+    """An example with the version that was built, so that a page with an old one fails a single test, which says so."""
+    return re.sub(r"(flowcut-worker</artifactId>\s*<version>)[^<]+", rf"\g<1>{VERSION}", example)
+
+
 class ReleaseTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -94,17 +101,16 @@ class ReleaseTest(unittest.TestCase):
         [archive] = RELEASE.glob(f"flowcut-{VERSION}-linux-*.tar.gz")
         subprocess.run(["tar", "-xzf", archive, "-C", cls.folder], check=True)
         cls.program = cls.folder / f"flowcut-{VERSION}"
+        cls.java = cls.program / "java"
+        cls.jars = [jar for jar in cls.program.rglob("*.jar") if cls.java not in jar.parents]
         cls.last = pathlib.Path(os.environ["FLOWCUT_RELEASE"]).parent
 
-        # A machine with Java's runtime, what the launcher asks of any Unix, and an empty home.
+        # A machine without Java: it has what the launcher asks of any Unix, and an empty home.
         tools = cls.folder / "bin"
         tools.mkdir()
-        for name in ("dirname", "head", "locale", "readlink", "sed"):
+        for name in LAUNCHER_TOOLS:
             (tools / name).symlink_to(shutil.which(name))
-        # A copy, since other users may not be let into the checkout.
-        shutil.copytree(JRE, cls.folder / "jre", ignore_dangling_symlinks=True)
         cls.folder.chmod(0o755)
-        (tools / "java").symlink_to(cls.folder / "jre/bin/java")
         home = cls.folder / "home"
         home.mkdir()
         cls.bare = {"PATH": str(tools), "HOME": str(home), "FLOWCUT_JAVA_OPTS": QUICK}
@@ -124,11 +130,77 @@ class ReleaseTest(unittest.TestCase):
         self.assertTrue(json.loads((output / "annotations.json").read_text())["annotations"])
         self.assertEqual(json.loads((output / "run.json").read_text())["versions"]["flowcut"], VERSION)
 
-    def test_the_archive_labels_a_video_with_a_jre_alone(self):
-        self.assertFalse((JRE / "bin/javac").exists())
-        self.flowcut("label", "videos/clip.mp4", "--out", "labels", "--quiet")
-        self.assert_labelled(self.folder / "labels")
-        self.assertTrue(list((self.folder / "home/.cache/flowcut/javacpp").rglob("libonnxruntime.so")))
+    def root_without_java(self) -> pathlib.Path:
+        """A file system with the archive, a video, the launcher's tools and the libraries of any Linux, and no /etc."""
+        root = self.folder / "root"
+        for name in ("dev", "proc", "sys", "tmp", "home"):
+            (root / name).mkdir(parents=True)
+        self.addCleanup(shutil.rmtree, root)
+        files = ["/bin/sh", *(f"/usr/bin/{name}" for name in LAUNCHER_TOOLS)]
+        known = re.findall(r"=> (\S+)", run("/sbin/ldconfig", "-p").stdout)
+        files += [path for path in known if re.fullmatch(SYSTEM_LIBRARIES, os.path.basename(path))]
+        for path in {*files, *re.findall(r"(/\S+) \(0x", run("ldd", *files).stdout)}:
+            (root / path[1:]).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(path, root / path[1:])
+        shutil.copytree(self.program, root / "my programs", symlinks=True, copy_function=os.link)
+        shutil.copy(self.folder / "videos/clip.mp4", root)
+        return root
+
+    @unittest.skipUnless(os.getuid() == 0, "only root can change the root folder")
+    def test_the_archive_labels_and_trains_on_a_machine_without_java(self) -> None:
+        root = self.root_without_java()
+        # The mounts end with the command.
+        enter = "for each in dev proc sys; do mount --rbind /$each $each; done; PATH=/usr/bin exec /usr/sbin/chroot ."
+        flowcut = ["unshare", "--mount", "sh", "-ec", f'{enter} "$@"', "sh", "/my programs/flowcut"]
+        environment = {"PATH": os.defpath, "HOME": "/home", "FLOWCUT_JAVA_OPTS": QUICK}
+        for command in (
+            "label clip.mp4 --out labels",
+            "dataset assemble labels --out dataset",
+            "train --data dataset --out training --set training.steps=2 --set training.batch=1",
+            # Java writes its frames, with libjpeg and Little CMS.
+            "export labels --format yolo --out yolo",
+        ):
+            done = run(*flowcut, *command.split(), cwd=root, env=environment)
+            self.assertEqual(done.returncode, 0, done.stdout)
+        self.assert_labelled(root / "labels")
+        self.assertTrue((root / "training/model/model.onnx").stat().st_size)
+        self.assertTrue(list((root / "yolo").rglob("*.jpg")))
+        self.assertTrue(list((root / "home/.cache/flowcut/javacpp").rglob("libonnxruntime.so")))
+
+    def test_the_runtime_has_the_modules_of_the_image_which_has_no_second_one(self) -> None:
+        own, of_image = (
+            re.search('MODULES="(.*)"', (java / "release").read_text())[1] for java in (self.java, IMAGE / "opt/java")
+        )
+        self.assertCountEqual(own.split(), of_image.split())
+        self.assertFalse((IMAGE / "opt/flowcut/java").exists())
+
+    def test_the_runtime_is_whole_after_unpacking(self) -> None:
+        for path in self.java.rglob("*"):
+            self.assertIn(self.java.resolve(), path.resolve(strict=True).parents)
+        # Java starts other programs through it, such as nvidia-smi.
+        self.assertTrue(os.access(self.java / "lib/jspawnhelper", os.X_OK))
+        self.assertIn("sharing", run(self.java / "bin/java", "-version").stdout)
+
+    def test_the_runtime_has_public_authorities_and_not_the_trust_store_of_this_machine(self) -> None:
+        listed = run(self.java / "bin/keytool", "-list", "-v", "-cacerts", "-storepass", "changeit").stdout
+        for authority in ("ISRG Root X1", "Amazon Root CA 1"):
+            self.assertTrue(f"CN={authority}" in listed, authority)
+        local = pathlib.Path("/etc/ssl/certs/java/cacerts")
+        self.assertFalse(local.exists() and local.read_bytes() == (self.java / "lib/security/cacerts").read_bytes())
+
+    def test_the_runtime_needs_no_newer_glibc_than_ffmpeg_and_opencv(self) -> None:
+        for path in (self.java / "bin/java", *self.java.rglob("*.so*")):
+            minors = map(int, re.findall(rb"\0GLIBC_2\.(\d+)", path.read_bytes()))
+            self.assertLessEqual(max(minors, default=0), 35, f"{path.name}: build with the JDK of an older system")
+
+    def test_the_runtime_has_its_licences_and_names_its_build(self) -> None:
+        legal = self.java / "legal"
+        self.assertIn('"CLASSPATH" EXCEPTION', (legal / "java.base/LICENSE").read_text())
+        self.assertIn("Runtime Environment", (legal / "VERSIONS").read_text())
+        for library in ("jpeg", "lcms"):
+            self.assertTrue([*legal.glob(f"*{library}*/*"), *legal.glob(f"java.desktop/{library}.md")], library)
+        for name in ("NOTICE", "THIRD-PARTY.txt"):
+            self.assertIn("Classpath Exception", (self.program / name).read_text())
 
     def without_account(self, name, command, **variables):
         """Runs as `docker run --user` does, in a new folder that `{}` stands for; returns that folder."""
@@ -146,7 +218,7 @@ class ReleaseTest(unittest.TestCase):
         return folder
 
     def test_plain_java_unpacks_all_engines_into_xdg_cache_home(self):
-        command = [self.folder / "bin/java", QUICK, "-jar", self.program / f"flowcut-worker-{VERSION}.jar", "doctor"]
+        command = [self.java / "bin/java", QUICK, "-jar", self.program / f"flowcut-worker-{VERSION}.jar", "doctor"]
         folder = self.without_account("xdg", command, XDG_CACHE_HOME="{}/cache", HOME="{}/home")
         self.assertEqual([path.name for path in folder.iterdir()], ["cache"])
         for library in ("javacpp/**/libavcodec.so*", "javacpp/**/libonnxruntime.so", "djl/**/libtorch_cpu.so"):
@@ -175,7 +247,7 @@ class ReleaseTest(unittest.TestCase):
         text = (self.program / "THIRD-PARTY.txt").read_text()
         listed = re.findall(r"^  [\w.-]+:([\w.-]+):(\S+) .*\n +\S", text, re.MULTILINE)
         names = ("flowcut-", *(f"{name}-{version}" for name, version in listed))
-        self.assertEqual([jar.name for jar in self.program.rglob("*.jar") if not jar.name.startswith(names)], [])
+        self.assertEqual([jar.name for jar in self.jars if not jar.name.startswith(names)], [])
         self.assertNotIn("Unknown license", text)
         for licence in re.findall(r"licenses/[\w.-]+\.txt", text):
             self.assertTrue((self.program / licence).exists(), licence)
@@ -198,10 +270,10 @@ class ReleaseTest(unittest.TestCase):
                     self.assertEqual(jar.read(f"META-INF/{name}"), (self.program / name).read_bytes(), path.name)
 
     def test_the_archive_has_native_code_for_its_own_platform_alone(self):
-        with open(JRE / "bin/java", "rb") as java:
+        with open(self.java / "bin/java", "rb") as java:
             own = machine(java.read(20))
         found = []
-        for path in self.program.rglob("*.jar"):
+        for path in self.jars:
             with zipfile.ZipFile(path) as jar:
                 for name in jar.namelist():
                     if re.search(r"\.(so[.\d]*|dll|dylib|jnilib|a)$", name):
@@ -236,7 +308,7 @@ class ReleaseTest(unittest.TestCase):
         environment = os.environ | {"MAVEN_REPOSITORY": (RELEASE / "maven").as_uri(), "MAVEN_OPTS": self.repository()}
         for module in ("workflows", "worker"):
             pom = self.folder / f"uses-{module}.xml"
-            pom.write_text(example.replace("flowcut-worker", f"flowcut-{module}"))
+            pom.write_text(for_this_version(example).replace("flowcut-worker", f"flowcut-{module}"))
             goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:list"
             done = run(ROOT / "mvnw", "-B", "-ntp", "-f", pom, goal, env=environment)
             self.assertEqual(done.returncode, 0, done.stdout)
@@ -244,6 +316,10 @@ class ReleaseTest(unittest.TestCase):
             # The annotations have no patch releases.
             self.assertEqual(versions.pop("jackson-annotations"), jackson.rsplit(".", 1)[0], module)
             self.assertEqual(set(versions.values()), {jackson}, versions)
+
+    def test_the_documented_pom_names_this_version(self) -> None:
+        [example] = ["\n".join(block.commands) for block in EXAMPLES if block.file == "app/pom.xml"]
+        self.assertTrue(f"<version>{VERSION}</version>" in example, f"set {VERSION} in the POM of docs/applications.md")
 
     def test_the_poms_name_no_publisher_unless_one_is_given(self):
         poms = list((RELEASE / "maven").rglob("*.pom"))
@@ -286,7 +362,7 @@ class ReleaseTest(unittest.TestCase):
         for block in EXAMPLES:
             if block.file.startswith("app/"):
                 (self.folder / block.file).parent.mkdir(parents=True, exist_ok=True)
-                (self.folder / block.file).write_text("\n".join(block.commands))
+                (self.folder / block.file).write_text(for_this_version("\n".join(block.commands)))
         shutil.copy(ROOT / "mvnw", self.folder)
         shutil.copytree(ROOT / ".mvn/wrapper", self.folder / ".mvn/wrapper")
         (self.folder / "temporal").symlink_to(os.environ["TEMPORAL_CLI"])
@@ -371,11 +447,11 @@ class ReleaseTest(unittest.TestCase):
     def test_the_bill_of_materials_lists_every_jar_of_the_archive_and_is_in_the_image(self):
         bill = json.loads((RELEASE / "flowcut-sbom.json").read_text())
         # The image is a build of its own, so the checksums of our jars may differ.
-        of_image = json.loads((JRE.parent / "flowcut/flowcut-sbom.json").read_text())
+        of_image = json.loads((IMAGE / "opt/flowcut/flowcut-sbom.json").read_text())
         self.assertCountEqual(*([component["purl"] for component in each["components"]] for each in (bill, of_image)))
         self.assertEqual((bill["specVersion"], bill["metadata"]["component"]["version"]), ("1.6", VERSION))
         listed = tuple(f"{component['name']}-{component['version']}" for component in bill["components"])
-        self.assertEqual([jar.name for jar in self.program.rglob("*.jar") if not jar.name.startswith(listed)], [])
+        self.assertEqual([jar.name for jar in self.jars if not jar.name.startswith(listed)], [])
 
     def test_every_file_has_its_checksum(self):
         checked = run("sha256sum", "--check", "SHA256SUMS", cwd=RELEASE, env=os.environ | {"LC_ALL": "C"})

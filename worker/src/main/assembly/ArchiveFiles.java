@@ -39,8 +39,11 @@ final class ArchiveFiles {
         Path sources = Path.of(arguments[0]).toAbsolutePath().normalize();
         Path out = Path.of(arguments[3]);
         if (Files.exists(out)) {
-            for (Path stale : files(out)) {
-                Files.delete(stale);
+            // Folders too, since jlink refuses one that exists.
+            try (Stream<Path> all = Files.walk(out)) {
+                for (Path stale : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(stale);
+                }
             }
         }
         Path lib = Files.createDirectories(out.resolve("lib"));

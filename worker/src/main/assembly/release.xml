@@ -2,9 +2,6 @@
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>${native.platform}</id>
-  <formats>
-    <format>tar.gz</format>
-  </formats>
   <baseDirectory>flowcut-${project.version}</baseDirectory>
   <fileSets>
     <fileSet>
@@ -14,7 +11,7 @@
         <include>flowcut</include>
       </includes>
     </fileSet>
-    <!-- Libraries and documents, from ArchiveFiles.java. -->
+    <!-- Libraries and documents, from ArchiveFiles.java, and the runtime, from link-java. -->
     <fileSet>
       <directory>${project.build.directory}/archive</directory>
       <outputDirectory>/</outputDirectory>

@@ -2,6 +2,16 @@ Third parties in FlowCut's archive
 
 NOTICE names those whose weights and data are in FlowCut's own networks.
 
+Java runtime
+
+  The folder java (/opt/java in the image) holds modules of OpenJDK, under the GNU General Public License, version 2, with the
+  Classpath Exception. java/legal has that licence and those of OpenJDK's own third parties. java/legal/VERSIONS names the
+  build, whose distributor has its sources: those of Debian's builds are at https://snapshot.debian.org, and OpenJDK's own at
+  https://github.com/openjdk.
+
+  The runtime reads JPEG files with libjpeg or libjpeg-turbo (IJG, BSD 3-Clause and zlib licences), and colour profiles with
+  Little CMS (MIT License). Where java/lib has them as separate libraries, java/legal has a folder with the licence of each.
+
 Native libraries
 
 The licences of the jars further below are those of their Java code. The jars hold these native libraries as well:

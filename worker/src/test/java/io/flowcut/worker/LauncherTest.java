@@ -8,7 +8,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher beside a program that only tells which of the files it was given exist. */
 class LauncherTest {
+    private static final String TRUST_STORE = "-Djavax.net.ssl.trustStore=";
+    private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
+
     @TempDir
     Path folder;
 
@@ -60,8 +65,89 @@ class LauncherTest {
         }
     }
 
+    @Test
+    void theRuntimeOfTheArchiveComesBeforeAJavaOnThePath() throws Exception {
+        fakeJava("java", "17.0.15");
+
+        assertThat(launch(Map.of("PATH", pathWith(fakeJava("installed", "21.0.1")))))
+                .startsWith("java");
+    }
+
+    @Test
+    void withoutARuntimeOfItsOwnTheJavaOnThePathRuns() throws Exception {
+        assertThat(launch(Map.of("PATH", pathWith(fakeJava("installed", "21.0.1")))))
+                .startsWith("installed")
+                .noneMatch(option -> option.startsWith(TRUST_STORE));
+    }
+
+    @Test
+    void javaHomeComesBeforeTheRuntimeOfTheArchiveAndKeepsItsAuthorities() throws Exception {
+        fakeJava("java", "17.0.15");
+
+        assertThat(launch(Map.of("JAVA_HOME", fakeJava("chosen", "25").toString())))
+                .startsWith("chosen")
+                .contains(NATIVE_ACCESS)
+                .noneMatch(option -> option.startsWith(TRUST_STORE));
+    }
+
+    @Test
+    void aJavaHomeThatIsTooOldOrGoneDoesNotStopTheArchive() throws Exception {
+        fakeJava("java", "17.0.15");
+
+        for (Path home : List.of(fakeJava("old", "1.8.0_402"), folder.resolve("gone"))) {
+            assertThat(launch(Map.of("JAVA_HOME", home.toString()))).startsWith("java");
+        }
+    }
+
+    @Test
+    void theRuntimeOfTheArchiveTrustsWhatTheInstalledJavaTrustsUnlessThatIsOld() throws Exception {
+        fakeJava("java", "17.0.15");
+        Path installed = fakeJava("installed java", "25");
+        Path old = fakeJava("old", "11.0.2");
+
+        assertThat(launch(Map.of("PATH", pathWith(installed))))
+                .contains(TRUST_STORE + installed + "/bin/../lib/security/cacerts")
+                .doesNotContain(NATIVE_ACCESS);
+        assertThat(launch(Map.of("PATH", pathWith(old)))).noneMatch(option -> option.startsWith(TRUST_STORE + old));
+    }
+
+    @Test
+    void aTrustStoreThatTheUserNamesIsKept() throws Exception {
+        fakeJava("java", "17.0.15");
+        String path = pathWith(fakeJava("installed", "21.0.1"));
+
+        for (String variable : List.of("FLOWCUT_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS")) {
+            assertThat(launch(Map.of("PATH", path, variable, TRUST_STORE + "mine")))
+                    .as(variable)
+                    .noneMatch(option -> option.endsWith("cacerts"));
+        }
+    }
+
+    /** The home of a Java that prints its name and then its arguments. */
+    private Path fakeJava(String name, String version) throws IOException {
+        Path home = Files.createDirectory(folder.resolve(name)).toRealPath();
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        Files.writeString(Files.createDirectories(home.resolve("lib/security")).resolve("cacerts"), "authorities");
+        Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' '" + name + "' \"$@\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        return home;
+    }
+
+    private static String pathWith(Path javaHome) {
+        return javaHome.resolve("bin") + ":" + System.getenv("PATH");
+    }
+
+    private List<String> launch(Map<String, String> variables) throws Exception {
+        Map<String, String> all = new HashMap<>(
+                Map.of("JAVA_HOME", "", "FLOWCUT_JAVA_OPTS", "", "JDK_JAVA_OPTIONS", "", "JAVA_TOOL_OPTIONS", ""));
+        all.putAll(variables);
+        return run(List.of(unpackedRelease().toString()), all);
+    }
+
     private Path unpackedRelease() throws IOException {
-        Path launcher = Files.copy(Path.of("../flowcut"), folder.resolve("flowcut"));
+        Path launcher =
+                Files.copy(Path.of("../flowcut"), folder.resolve("flowcut"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -78,14 +164,14 @@ class LauncherTest {
     }
 
     /** Runs a script whose text is UTF-8, whatever the locale of this process; returns the lines that it prints. */
-    private List<String> run(List<String> command, Map<String, String> locale) throws Exception {
+    private List<String> run(List<String> command, Map<String, String> variables) throws Exception {
         StringBuilder script = new StringBuilder("cd \"$(dirname \"$0\")\" && exec");
         command.forEach(word -> script.append(" '").append(word).append('\''));
         Path file = Files.writeString(folder.resolve("run.sh"), script);
         ProcessBuilder builder = new ProcessBuilder("sh", file.toString()).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().putAll(locale);
+        builder.environment().putAll(variables);
         Process process = builder.start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(printed).isZero();
