@@ -21,12 +21,17 @@ import picocli.CommandLine.Option;
         description = {
             "Generate clips with ground truth, to train or evaluate on.",
             "",
-            "The clips are like that of flowcut demo, and no two seeds share one. The folder is laid out like an"
+            "No two seeds share a clip. The folder is laid out like an"
                     + " output of flowcut label, with the ground truth as its labels and the frames in frames/VIDEO. Give"
                     + " DIR/frames to flowcut label or predict, DIR to flowcut dataset assemble, and DIR/annotations.json to"
                     + " flowcut evaluate ytvis."
         },
-        footer = {"", "Example:", "  flowcut generate --clips 40 --seed 1 --out out/train"})
+        footer = {
+            "",
+            "Examples:",
+            "  flowcut generate --clips 40 --seed 1 --out out/train",
+            "  flowcut generate --kind mice --clips 1 --objects 2 --frames 200 --out mice"
+        })
 final class GenerateCommand extends BaseCommand {
     private static final Pattern RANGE = Pattern.compile("(\\d{1,3})(?:-(\\d{1,3}))?");
 
@@ -39,6 +44,13 @@ final class GenerateCommand extends BaseCommand {
 
     @Option(names = "--clips", required = true, paramLabel = "N", description = "Number of clips.")
     private int clips;
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            description = "What the clips show: shapes before a shaking camera, as in flowcut demo, or mice in an"
+                    + " arena before a fixed camera; default: shapes.")
+    private GeneratedVideos.Kind kind = GeneratedVideos.Kind.SHAPES;
 
     @Option(names = "--seed", paramLabel = "N", description = "Random seed of the clips; default: ${DEFAULT-VALUE}.")
     private long seed = 1;
@@ -103,6 +115,7 @@ final class GenerateCommand extends BaseCommand {
                 "--objects: " + objects + " is not a number or a range; expected N or N-M, such as 1-3");
         int fewest = Integer.parseInt(range.group(1));
         int most = range.group(2) == null ? fewest : Integer.parseInt(range.group(2));
-        return new GeneratedVideos.Clips(seed, clips, fewest, most, DemoClip.Options.of(seed, frames, fewest, size));
+        return new GeneratedVideos.Clips(
+                seed, clips, fewest, most, DemoClip.Options.of(seed, frames, fewest, size), kind);
     }
 }

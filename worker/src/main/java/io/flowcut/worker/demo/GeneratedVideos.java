@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -39,14 +40,27 @@ import java.util.stream.IntStream;
  * @param matching which frames become segments
  */
 public record GeneratedVideos(Path frames, Storage storage, MatchingConfig matching) {
+    /** What the clips show. */
+    public enum Kind {
+        SHAPES,
+        MICE;
+
+        private IntFunction<DemoClip.Frame> renderer(DemoClip.Options options) {
+            return switch (this) {
+                case SHAPES -> new DemoClip(options)::frame;
+                case MICE -> new MiceClip(options)::frame;
+            };
+        }
+    }
+
     /**
-     * Many clips. No two seeds share a clip, and clip k of seed s is that of {@code flowcut demo --seed}
+     * Many clips. No two seeds share a clip, and of shapes, clip k of seed s is that of {@code flowcut demo --seed}
      * {@code s * 100000 + k}.
      *
      * @param fewest objects in a clip, which has {@code most} at most
      * @param like length and size of each
      */
-    public record Clips(long seed, int clips, int fewest, int most, DemoClip.Options like) {
+    public record Clips(long seed, int clips, int fewest, int most, DemoClip.Options like, Kind kind) {
         private static final int MOST_CLIPS = 100_000;
 
         public Clips {
@@ -55,6 +69,10 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
             DemoClip.Options.check("frames", like.frames(), 2, 10_000);
             DemoClip.Options.check("objects", fewest, 1, 20);
             DemoClip.Options.check("objects", most, fewest, 20);
+        }
+
+        public Clips(long seed, int clips, int fewest, int most, DemoClip.Options like) {
+            this(seed, clips, fewest, most, like, Kind.SHAPES);
         }
 
         /** What clip {@code k} is made from, from 0. */
@@ -67,27 +85,29 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
 
     /** Writes all clips, several at a time, and returns their results in order. {@code finished} is told how many are done. */
     public List<VideoResult> write(Clips clips, IntConsumer finished) {
+        String prefix = clips.kind() == Kind.MICE ? "mice" : "seed";
         AtomicInteger done = new AtomicInteger();
         return IntStream.range(0, clips.clips())
                 .parallel()
                 .mapToObj(number -> {
                     // The id names the seed, so that outputs of several seeds can be put together.
-                    String id = String.format(Locale.ROOT, "seed%d-%05d", clips.seed(), number);
-                    VideoResult result = write(id, new DemoClip(clips.clip(number)));
+                    String id = String.format(Locale.ROOT, "%s%d-%05d", prefix, clips.seed(), number);
+                    VideoResult result = write(id, clips.kind(), clips.clip(number));
                     finished.accept(done.incrementAndGet());
                     return result;
                 })
                 .toList();
     }
 
-    private VideoResult write(String id, DemoClip clip) {
+    private VideoResult write(String id, Kind kind, DemoClip.Options options) {
+        IntFunction<DemoClip.Frame> renderer = kind.renderer(options);
         long start = System.nanoTime();
         Path folder = frames.resolve(id);
         SortedMap<Integer, List<TrackMask>> objects = new TreeMap<>();
         try (JsonLines segments = new JsonLines(storage.artifacts())) {
             SegmentBuilder builder = new SegmentBuilder(matching, segments::write);
-            for (int t = 0; t < clip.options().frames(); t++) {
-                DemoClip.Frame frame = clip.frame(t);
+            for (int t = 0; t < options.frames(); t++) {
+                DemoClip.Frame frame = renderer.apply(t);
                 OutputFolder.of(folder).write(FrameSource.numbered(t) + ".png", frame.png());
                 LabelMap truth = frame.truth();
                 List<FrameObject> inFrame = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
 import java.io.IOException;
@@ -69,6 +70,30 @@ class GenerateCommandTest extends CommandTest {
         assertThat(generate("a", 8)).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("holds frames or a run already");
         assertThat(folder.resolve("a/run.json")).hasContent(before);
+    }
+
+    @Test
+    void miceAreTrackedByBackgroundSubtractionAsTheTutorialsSay() throws IOException {
+        assertThat(run(
+                        "generate",
+                        "--kind=mice",
+                        "--clips=1",
+                        "--objects=2",
+                        "--frames=40",
+                        "--size=216x120",
+                        "--out",
+                        path("mice")))
+                .as(err.toString())
+                .isZero();
+        assertThat(run("label", path("mice/frames"), "--out", path("labels")))
+                .as(err.toString())
+                .isZero();
+        JsonNode summary =
+                new ObjectMapper().readTree(folder.resolve("labels/run.json").toFile());
+        assertThat(summary.at("/videos/0/fixedCamera")).isNotEmpty();
+        var score = TrackEvaluation.of(
+                folder.resolve("mice/masks/mice1-00000"), folder.resolve("labels/masks/mice1-00000"));
+        assertThat(score.meanJ()).isGreaterThan(0.75);
     }
 
     @Test
