@@ -5,15 +5,16 @@
 
 Every block of indented or fenced commands has a mark in the line before it: `<!-- run -->`, `<!-- run N -->` for its first N
 lines, `<!-- run N-M -->` for those lines, `<!-- run with services -->` for what needs Temporal, S3 and MLflow, which
-then run beside it, `<!-- file NAME -->` for a file that the reader writes, or `<!-- not run: why -->`. A block without a mark is an
+then run beside it, `<!-- run in the same shell -->` for what needs the variables and background processes of the block before it,
+`<!-- file NAME -->` for a file that the reader writes, or `<!-- not run: why -->`. A block without a mark is an
 error.
 
 The blocks run in their order, README.md first, in one folder that has what the pages take for granted: `./flowcut`, a video
-`clip.mp4` with its truth in `clip/masks`, an image `frame.jpg`, folders `videos/` and `sample/`, the same as a benchmark in `DAVIS/` and
+`clip.mp4` with its truth in `clip/masks`, folders `videos/` and `sample/`, the same as a benchmark in `DAVIS/` and
 `valid.json`, masks of a frame in `first-frames/`, a recording `mice.mp4`, labels in `out/monday` and `out/tuesday`, videos in S3, and
 networks with random weights in `exported/`. Coarse
 settings keep it to some minutes; the commands themselves are not changed. --list names every block of commands and whether
-it runs; --only PAGE runs the blocks of one page, with those of README.md before it.
+it runs; --only PAGE runs the blocks of one page, after those of README.md and of the pages that it builds on.
 
 FLOWCUT_REFERENCE_PYTHON (a Python with OpenCV, for the videos), FLOWCUT_READERS_PYTHON (with pandas), TORCH_PYTHON (for the
 networks), TEMPORAL_CLI (Temporal's server), MLFLOW_BIN and S3PROXY_JAR are needed.
@@ -30,13 +31,16 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")), ROOT / "helm/flowcut/README.md",
          ROOT / "tools/README.md"]
-MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
-COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo )")
+MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|(?P<continues>run in the same shell)|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
+COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo |mkdir |kill )")
 SECONDS = 600
+# The pages that use what another one than README.md leaves: SAM, and labels in S3.
+BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/detectors.md", "docs/services.md": "docs/cluster.md"}
 
 QUICK = {"FLOWCUT_FEATURES_SIZE": "160x160", "FLOWCUT_FLOW_MAX_SIDE": "160", "FLOWCUT_CRF_ITERATIONS": "2",
          "FLOWCUT_TRAINING_STEPS": "2", "FLOWCUT_TRAINING_BATCH": "1", "MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false",
@@ -81,6 +85,7 @@ class Block:
     services: bool
     why: str
     file: str = ""
+    continues: bool = False
 
 
 def blocks(page):
@@ -112,7 +117,7 @@ def blocks(page):
                 if mark is None:
                     sys.exit(f"{page}:{start + 1}: commands without a mark that says whether they run (tools/docs/run_commands.py)")
                 wanted = [] if mark["why"] else text[int(mark["first"] or 1) - 1:int(mark["last"] or len(text))]
-                found.append(Block(start + 1, text, wanted, bool(mark["services"]), mark["why"] or ""))
+                found.append(Block(start + 1, text, wanted, bool(mark["services"]), mark["why"] or "", continues=bool(mark["continues"])))
             elif mark:
                 sys.exit(f"{page}:{start + 1}: marked to run, but no commands")
             mark = None
@@ -121,6 +126,35 @@ def blocks(page):
                 sys.exit(f"{page}:{index + 1}: a mark without a block behind it")
         index += 1
     return found
+
+
+def scripts(page: pathlib.Path) -> list[Block]:
+    """The blocks of a page that run. Those that share a shell are joined into one."""
+    joined: list[Block] = []
+    for block in blocks(page):
+        if block.continues:
+            if not joined or joined[-1].file:
+                sys.exit(f"{page}:{block.line}: no commands run before this block, so it has no shell to share")
+            joined[-1].wanted += block.wanted
+        elif block.wanted:
+            joined.append(block)
+    return joined
+
+
+def make_demo(folder: pathlib.Path, environment: dict[str, str]) -> None:
+    """Writes a small demo to `made`, and gives the later commands an archive of its classes, which saves each job some seconds."""
+    first = dict(environment)
+    # The launcher has such an archive only where it has built the program itself, which it has not in a whole run of CI.
+    subprocess.run(["./flowcut", "--version"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
+    if not any((ROOT / "worker/target").glob("classes-*.jsa")):
+        first["FLOWCUT_JAVA_OPTS"] += f" -XX:ArchiveClassesAtExit={folder}/classes.jsa"
+        environment["FLOWCUT_JAVA_OPTS"] += f" -XX:SharedArchiveFile={folder}/classes.jsa"
+    subprocess.run(["./flowcut", "demo", "--frames", "6", "--size", "160x120", "--quiet", "--out", "made"], cwd=folder, env=first, check=True)
+
+
+def export_network(name: str, folder: pathlib.Path) -> None:
+    subprocess.run([os.environ["TORCH_PYTHON"], ROOT / "tools/models/export_models.py", name, "--random-weights",
+                    "--out", folder / "exported" / name], check=True, stdout=subprocess.DEVNULL)
 
 
 def prepare(folder):
@@ -138,8 +172,7 @@ def prepare(folder):
     for name in list(environment):
         if name.startswith(("TEMPORAL_ADDRESS", "MLFLOW_TRACKING", "OTEL_", "AWS_", "FLOWCUT_STORAGE_")):
             del environment[name]
-    subprocess.run(["./flowcut", "demo", "--frames", "6", "--size", "160x120", "--quiet", "--out", "made"], cwd=folder,
-                   env=environment, check=True)
+    make_demo(folder, environment)
     made = folder / "made"
     frames, masks = (next(path for path in sorted(made.rglob("*")) if path.is_dir() and path.name == name) for name in ("frames", "masks"))
     clip = folder / "clip"
@@ -150,7 +183,6 @@ def prepare(folder):
                     *(benchmark / "JPEGImages/480p" / name for name in ("a", "b"))], check=True)
     for name in ("a", "b"):
         shutil.copytree(masks, benchmark / "Annotations_unsupervised/480p" / name)
-    shutil.copy(min((benchmark / "JPEGImages/480p/a").iterdir()), folder / "frame.jpg")
     (folder / "videos").mkdir()
     shutil.copytree(frames, folder / "videos/a")
     (folder / "first-frames/a").mkdir(parents=True)
@@ -164,9 +196,6 @@ def prepare(folder):
                    cwd=folder, env=environment, check=True)
     shutil.copy(folder / "out/valid/annotations.json", folder / "valid.json")
     shutil.copytree(folder / "videos", folder / "sample")
-    for name in ("dino-vits8", "raft-large"):
-        subprocess.run([os.environ["TORCH_PYTHON"], ROOT / "tools/models/export_models.py", name, "--random-weights",
-                        "--out", folder / "exported" / name], check=True, stdout=subprocess.DEVNULL)
     if (ROOT.parent / "shared").is_dir():
         (folder.parent / "shared").symlink_to(ROOT.parent / "shared")
     # A folder of the S3 server is a bucket.
@@ -255,9 +284,7 @@ def run_block(commands, folder, environment):
 def run_page(page, folder, environment, services):
     """Runs the blocks of a page; returns whether each passed."""
     passed = []
-    for block in blocks(page):
-        if not block.wanted:
-            continue
+    for block in scripts(page):
         if block.file:
             (folder / block.file).parent.mkdir(parents=True, exist_ok=True)
             (folder / block.file).write_text("\n".join(block.commands) + "\n")
@@ -280,16 +307,22 @@ def main():
                 says = "runs" if block.wanted else f"not run ({block.why})"
                 print(f"{page.relative_to(ROOT)}:{block.line}: {says}: {block.commands[0]}")
         return
-    only = [ROOT / name for name in sys.argv[2:]] if sys.argv[1:2] == ["--only"] else PAGES
+    only = [ROOT / page for name in sys.argv[2:] for page in (name, BUILDS_ON.get(name, name))] if sys.argv[1:2] == ["--only"] else PAGES
     left = sum(not block.wanted for page in PAGES for block in blocks(page))
     passed = []
-    with tempfile.TemporaryDirectory() as temporary:
+    with tempfile.TemporaryDirectory() as temporary, ThreadPoolExecutor(1) as background:
         folder = pathlib.Path(temporary) / "reader"
         folder.mkdir()
+        # Only one page needs the networks, so the pages before it need not wait for them.
+        models = ROOT / "docs/models.md"
+        exports = [background.submit(export_network, name, folder) for name in ("dino-vits8", "raft-large") if models in only]
         environment = prepare(folder)
         services = Services(folder, environment)
         try:
             for page in PAGES:
+                if page == models:
+                    for export in exports:
+                        export.result()
                 if page in only or page == PAGES[0]:
                     passed += run_page(page, folder, environment, services)
         finally:
