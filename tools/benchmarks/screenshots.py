@@ -1,8 +1,8 @@
-"""Takes the screenshots of the documents in Chromium: the report, the review and MLflow."""
+"""Takes the screenshots of the documents in Chromium: the report, the review, Temporal and MLflow."""
 
 import io
-import math
 import os
+import runpy
 import shutil
 import signal
 import socket
@@ -10,24 +10,31 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from urllib.parse import quote
 
-from PIL import Image, ImageDraw
+import numpy as np
+from PIL import Image
 from selenium import webdriver
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.support.wait import WebDriverWait
 
-from benchmark_runs import Runs
+from benchmark_runs import SAM, Runs
 from measure import FLOWCUT, flowcut
 
+ROOT = Path(__file__).resolve().parents[2]
 # Selenium itself gives up on an answer after two minutes.
 PATIENCE_SECONDS = 100
 IMAGES_LOADED = """return [...document.images]
     .filter(image => image.offsetParent && image.getBoundingClientRect().top < innerHeight)
     .every(image => image.complete)"""
+# The clips whose licences allow images of them, with their first frame and the one after their last.
+FOOTAGE = {"cars-from-above": (195, 225), "people-indoors": (232, 262), "juggler": (0, 30), "mouse": (0, 600)}
+# The size of a generated clip.
+WIDTH, HEIGHT = 432, 240
 
 
 def installed(program: str) -> str:
@@ -51,7 +58,7 @@ def browser(width: int, height: int) -> Iterator[webdriver.Chrome]:
 @contextmanager
 def server(*command: object) -> Iterator[subprocess.Popen[str]]:
     with subprocess.Popen(
-        list(map(str, command)), stdout=subprocess.PIPE, text=True, start_new_session=True
+        list(map(str, command)), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True
     ) as process:
         try:
             yield process
@@ -59,11 +66,12 @@ def server(*command: object) -> Iterator[subprocess.Popen[str]]:
             os.killpg(process.pid, signal.SIGTERM)
 
 
-def save(page: webdriver.Chrome, file: Path) -> str:
+def save(page: webdriver.Chrome, file: Path, height: int | None = None) -> str:
     # Canvases and charts give no sign of being drawn.
     time.sleep(15)
     WebDriverWait(page, PATIENCE_SECONDS).until(lambda _: page.execute_script(IMAGES_LOADED))
-    Image.open(io.BytesIO(page.get_screenshot_as_png())).convert("RGB").save(file, quality=80, optimize=True)
+    image = Image.open(io.BytesIO(page.get_screenshot_as_png())).convert("RGB")
+    image.crop((0, 0, image.width, height or image.height)).save(file, quality=80, optimize=True)
     return file.name
 
 
@@ -75,39 +83,31 @@ def report(runs: Runs) -> Iterator[str]:
         yield save(page, runs.out / "images/report.jpg")
 
 
+def footage_labels(runs: Runs, name: str = "labels", options: str = "", only: Container[str] = FOOTAGE) -> Path:
+    labels, clips = runs.out / "footage" / name, runs.out / "footage/clips.csv"
+    if not (labels / "report.html").exists():
+        clips.parent.mkdir(exist_ok=True)
+        rows = [
+            f"{runs.data}/footage/{clip}.mp4,{start},{end}" for clip, (start, end) in FOOTAGE.items() if clip in only
+        ]
+        clips.write_text("\n".join(["path,start_frame,end_frame", *rows]))
+        flowcut("label", clips, "--out", labels, *options.split(), f"--set=storage.uri={clips.parent}/store", "-q")
+    return labels
+
+
 def review(runs: Runs) -> Iterator[str]:
-    with server(FLOWCUT, "review", runs.labels("davis17-detector"), "--serve") as process, browser(1440, 860) as page:
+    with server(FLOWCUT, "review", footage_labels(runs), "--serve") as process, browser(1360, 350) as page:
         assert process.stdout is not None
         page.get(process.stdout.readline().strip())
         page.find_element(By.CSS_SELECTOR, ".tile img")
         yield save(page, runs.out / "images/review.jpg")
 
 
-def mouse_at(mouse: int, frame: int) -> tuple[float, float]:
-    """Each of two mice runs in loops of its own, and they brush against each other once."""
-    seconds = frame / 25
-    if mouse == 0:
-        return 240 + 150 * math.sin(0.9 * seconds + 3.6), 150 + 75 * math.sin(1.7 * seconds)
-    return 240 + 140 * math.cos(1.1 * seconds), 215 + 70 * math.sin(0.6 * seconds + 1)
-
-
-def draw_mice(folder: Path) -> None:
-    """Writes eight seconds of two mice in an arena that is 400 pixels wide."""
-    folder.mkdir(parents=True, exist_ok=True)
-    for frame in range(200):
-        image = Image.new("RGB", (480, 360), (96, 100, 106))
-        pen = ImageDraw.Draw(image)
-        # A plain border would be cropped as bars.
-        for left in range(-360, 480, 24):
-            pen.line((left, 0, left + 360, 360), fill=(130, 134, 140), width=8)
-        pen.rectangle((40, 30, 440, 330), fill=(205, 200, 190))
-        for mouse in (0, 1):
-            (x, y), (next_x, next_y) = mouse_at(mouse, frame), mouse_at(mouse, frame + 1)
-            heading = math.atan2(next_y - y, next_x - x)
-            for along, radius in ((-7, 11), (2, 10), (12, 6)):
-                centre = (x + along * math.cos(heading), y + along * math.sin(heading))
-                pen.circle(centre, radius, fill=(60 + 25 * mouse, 50, 45))
-        image.save(folder / f"{frame:05}.png")
+def generate_mice(folder: Path, options: str) -> Path:
+    """Makes the sample of a tutorial, and returns the folder of its videos."""
+    if not folder.exists():
+        flowcut("generate", "--kind", "mice", *options.split(), "--out", folder, "-q")
+    return folder / "frames"
 
 
 def press(page: webdriver.Chrome, words: str) -> None:
@@ -117,21 +117,46 @@ def press(page: webdriver.Chrome, words: str) -> None:
 def drag(page: webdriver.Chrome, start: tuple[float, float], end: tuple[float, float], answer: str = "") -> None:
     """Drags between two pixels of a frame of the mice, or clicks on one, and answers the page's question."""
     canvas = page.find_element(By.CSS_SELECTOR, "#canvas:not(.loading)")
-    zoom = canvas.size["width"] / 480
+    zoom = canvas.size["width"] / WIDTH
     actions = ActionChains(page)
-    actions.move_to_element_with_offset(canvas, round((start[0] - 240) * zoom), round((start[1] - 180) * zoom))
+    left, top = start[0] - WIDTH / 2, start[1] - HEIGHT / 2
+    actions.move_to_element_with_offset(canvas, round(left * zoom), round(top * zoom))
     actions.click_and_hold().move_by_offset(round((end[0] - start[0]) * zoom), round((end[1] - start[1]) * zoom))
     actions.release().perform()
     if answer:
-        page.find_element(By.CSS_SELECTOR, ".question input")
-        ActionChains(page).send_keys(answer + "\n").perform()
+        reply(page, answer)
+
+
+def reply(page: webdriver.Chrome, answer: str) -> None:
+    page.find_element(By.CSS_SELECTOR, ".question input")
+    ActionChains(page).send_keys(answer + "\n").perform()
 
 
 def tutorials(runs: Runs) -> Iterator[str]:
-    """Follows docs/animals.md and docs/review.md on a generated recording."""
+    yield from model_tutorial(runs)
+    yield from animals_tutorial(runs)
+    yield from cluster_tutorial(runs)
+
+
+def model_tutorial(runs: Runs) -> Iterator[str]:
+    """Follows docs/tutorial.md, whose images are outputs of FlowCut."""
+    videos = generate_mice(runs.out / "cages", "--clips 2 --objects 3 --frames 60 --seed 2")
+    out = runs.out / "out/cages"
+    if not (out / "comparison.png").exists():
+        flowcut("self-train", videos, "--scene", "--out", out, "-q")
+    for image in (out / "labels/labels.png", out / "comparison.png"):
+        file = runs.out / f"images/tutorial-{image.stem}.jpg"
+        Image.open(image).convert("RGB").save(file, quality=80, optimize=True)
+        yield file.name
+
+
+def animals_tutorial(runs: Runs) -> Iterator[str]:
+    """Follows docs/animals.md and docs/learning.md."""
+    runs.download(SAM)
+    mice = generate_mice(runs.out / "mice", "--clips 1 --objects 2 --frames 200")
+    first_masks = np.array(Image.open(runs.out / "mice/masks/mice1-00000/00000.png"))
     with tempfile.TemporaryDirectory() as work:
-        mice, tracked, marked = (Path(work) / name for name in ("mice", "out/mice", "out/marked"))
-        draw_mice(mice)
+        tracked, marked = Path(work) / "out/mice", Path(work) / "out/marked"
         flowcut("label", mice, "--count", "2", "--out", tracked, "-q")
         with server(FLOWCUT, "review", tracked, "--serve") as process, browser(1280, 800) as page:
             assert process.stdout is not None
@@ -142,22 +167,70 @@ def tutorials(runs: Runs) -> Iterator[str]:
             yield save(page, runs.out / "images/review-contacts.jpg")
             press(page, "Measure")
             for tool, start, end, answer in (
-                ("Scale", (40, 330), (440, 330), "40 cm"),
-                ("Zone", (140, 105), (340, 255), "centre"),
-                ("Line", (240, 30), (240, 330), "middle"),
+                ("Scale", (16, 224), (416, 224), "40 cm"),
+                ("Zone", (108, 60), (324, 180), "centre"),
+                ("Line", (216, 16), (216, 224), "middle"),
             ):
                 press(page, tool)
                 drag(page, start, end, answer)
                 page.find_element(By.XPATH, f"//div[@id='figures']/button[contains(., '{answer}')]")
+            press(page, "Frame rate")
+            reply(page, "25")
             yield save(page, runs.out / "images/review-measure.jpg")
         with server(FLOWCUT, "review", mice, "--out", marked, "--serve") as process, browser(1280, 800) as page:
             assert process.stdout is not None
             page.get(process.stdout.readline().strip())
             page.find_element(By.XPATH, "//output[starts-with(., 'frame 0 ')]")
-            for mouse in (0, 1):
-                drag(page, mouse_at(mouse, 0), mouse_at(mouse, 0))
+            for mouse in (1, 2):
+                y, x = np.argwhere(first_masks == mouse).mean(axis=0)
+                drag(page, (x, y), (x, y))
             page.find_element(By.XPATH, "//b[. = 'This frame has 2 objects.']")
             yield save(page, runs.out / "images/review-marking.jpg")
+
+
+def type_into(shell: subprocess.Popen[str], *lines: str) -> str:
+    """Waits until a shell has run the lines, and returns what they printed."""
+    assert shell.stdin is not None and shell.stdout is not None
+    print(*lines, "echo END", sep="\n", file=shell.stdin, flush=True)
+    printed = ""
+    while (line := shell.stdout.readline()) != "END\n":
+        printed += line or sys.exit(f"failed: {lines}")
+    return printed
+
+
+def cluster_tutorial(runs: Runs) -> Iterator[str]:
+    """Types the commands of docs/cluster-tutorial.md, and gives their output too. It needs the program temporal."""
+    installed("temporal")
+    if listens(7233) or listens(5000):
+        sys.exit("the tutorial needs the ports 7233 and 5000")
+    blocks = runpy.run_path(str(ROOT / "tools/docs/run_commands.py"))["blocks"](ROOT / "docs/cluster-tutorial.md")
+    _, sample, services, kill, finish, stop, compare = (block.commands for block in blocks)
+    os.environ.update(MLFLOW_DISABLE_TELEMETRY="true", MLFLOW_SERVER_ENABLE_JOB_EXECUTION="false")
+    with tempfile.TemporaryDirectory() as work, server("bash", "-e") as shell, browser(1400, 860) as page:
+        Path(work, "flowcut").symlink_to(FLOWCUT)
+        Path(work, "serving").symlink_to(sys.prefix)
+        yield type_into(shell, f"cd '{work}'", *sample, *services, *kill)
+        workflows = "http://127.0.0.1:8233/namespaces/default/workflows"
+        page.get(workflows)
+        yield save(page, runs.out / "images/temporal-waiting.png", height=480)
+        yield type_into(shell, *finish)
+        page.get(f"{workflows}/{quote(type_into(shell, 'echo $job').strip(), safe='')}")
+        history = page.find_element(By.XPATH, "//*[contains(text(), 'Event History')]")
+        page.find_element(By.XPATH, "//*[contains(., 'Write annotations.json')]")
+        page.find_element(By.XPATH, "//button[contains(., 'Minimized')]").click()
+        page.execute_script("arguments[0].style.scrollMargin = '52px'; arguments[0].scrollIntoView()", history)
+        yield save(page, runs.out / "images/temporal-finished.png")
+        open_mlflow(page, "http://127.0.0.1:5000")
+        page.get("http://127.0.0.1:5000/#/experiments/1/runs")
+        page.find_element(By.PARTIAL_LINK_TEXT, "label ").click()
+        yield save(page, runs.out / "images/mlflow-labelling.png")
+        yield type_into(shell, *stop, *compare)
+
+
+def open_mlflow(page: webdriver.Chrome, address: str) -> None:
+    page.get(f"{address}/#/experiments/1/runs")
+    page.find_element(By.CSS_SELECTOR, "[data-component-id='mlflow.assistant.chat_panel.close']").click()
+    page.find_element(By.XPATH, "//*[text()='Model training']").click()
 
 
 def listens(port: int) -> bool:
@@ -193,9 +266,7 @@ def mlflow(runs: Runs) -> Iterator[str]:
             WebDriverWait(page, 3 * PATIENCE_SECONDS).until(lambda _: listens(port))
             for labels in outputs:
                 push(labels)
-            page.get(f"{address}/#/experiments/1/runs")
-            page.find_element(By.CSS_SELECTOR, "[data-component-id='mlflow.assistant.chat_panel.close']").click()
-            page.find_element(By.XPATH, "//*[text()='Model training']").click()
+            open_mlflow(page, address)
             page.get(f"{address}/#/experiments/1/runs?compareRunsMode=CHART")
             # Without a mouse, the toolbars of the charts never hide.
             page.execute_script("document.head.insertAdjacentHTML('beforeend', '<style>.modebar{display:none}')")
