@@ -8,10 +8,12 @@ street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
 gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
 The folders robots and nuclei have Videos and gt. docs/benchmarks.md names the clips.
+The folder footage has CLIP.mp4 for the images: screenshots.py names these clips, and README.md their sources.
 
 It needs its requirements.txt, ffmpeg, chromium and chromedriver. All parts together take hours on two cores. Each
 prints its numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so
 take a new OUT after a change of the program. FLOWCUT names another program than ./flowcut.
+The part tutorial-pages also needs the program temporal.
 
 Judge a change of the method by the parts davis17-copies and street-copies: the mean over a set and five copies of it.
 """

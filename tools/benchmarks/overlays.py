@@ -1,4 +1,4 @@
-"""Draws the images of the documents that show labels on the middle frames of DAVIS-2017 clips."""
+"""Draws the images of the documents that show labels on real footage."""
 
 import json
 import sys
@@ -12,17 +12,13 @@ import numpy as np
 from cv2.typing import MatLike
 from PIL import Image
 
-from benchmark_runs import Runs
+from benchmark_runs import CLASSES, SAM, SIGLIP, Runs
 from measure import flowcut
+from screenshots import FOOTAGE, footage_labels
 
 WHITE = (255, 255, 255)
-# A row for each run, and a column for each clip.
-GRIDS = {
-    "labels.jpg": (["davis17"], ["pigs", "parkour", "car-roundabout", "blackswan"]),
-    "classes.jpg": (["davis17-text"], ["car-roundabout", "parkour", "cows", "pigs"]),
-    "outlines.jpg": (["davis17", "davis17-sam"], ["horsejump-high", "judo", "blackswan"]),
-    "training-samples.jpg": (["davis17", "davis17-model"], ["horsejump-high", "pigs", "judo", "bmx-trees"]),
-}
+THREE_CLIPS = ["cars-from-above", "people-indoors", "juggler"]
+TWO_CLIPS = ["people-indoors", "juggler"]
 
 
 def class_names(labels: Path) -> dict[tuple[str, int], str]:
@@ -34,9 +30,9 @@ def class_names(labels: Path) -> dict[tuple[str, int], str]:
 
 
 def middle_frame(runs: Runs, clip: str) -> tuple[int, MatLike]:
-    video = runs.data / "davis17/Videos" / f"{clip}.mp4"
+    video = runs.data / "footage" / f"{clip}.mp4"
     capture = cv2.VideoCapture(str(video))
-    middle = int(capture.get(cv2.CAP_PROP_FRAME_COUNT)) // 2
+    middle = sum(FOOTAGE[clip]) // 2
     capture.set(cv2.CAP_PROP_POS_FRAMES, middle)
     found, frame = capture.read()
     if not found:
@@ -44,9 +40,8 @@ def middle_frame(runs: Runs, clip: str) -> tuple[int, MatLike]:
     return middle, frame
 
 
-def with_masks(runs: Runs, run: str, clip: str) -> MatLike:
+def with_masks(runs: Runs, labels: Path, clip: str) -> MatLike:
     index, frame = middle_frame(runs, clip)
-    labels = runs.labels(run)
     masks = Image.open(labels / "masks" / clip / f"{index:05}.png")
     tracks, colours = np.array(masks), cv2.cvtColor(np.array(masks.convert("RGB")), cv2.COLOR_RGB2BGR)
     frame[tracks > 0] = cv2.addWeighted(frame, 0.55, colours, 0.8, 0)[tracks > 0]
@@ -74,19 +69,24 @@ def with_polygons(runs: Runs, export: Path, clip: str) -> MatLike:
     return frame
 
 
+def small(frame: MatLike) -> MatLike:
+    return cv2.resize(frame, (270 * frame.shape[1] // frame.shape[0], 270), interpolation=cv2.INTER_AREA)
+
+
 def save(rows: list[list[MatLike]], file: Path) -> str:
-    width = 1600 // len(rows[0])
-    size = (width, width * 9 // 16)
-    image = cv2.vconcat(
-        [cv2.hconcat([cv2.resize(one, size, interpolation=cv2.INTER_AREA) for one in row]) for row in rows]
-    )
+    image = cv2.vconcat([cv2.hconcat([small(one) for one in row]) for row in rows])
     file.write_bytes(cv2.imencode(".jpg", image, [cv2.IMWRITE_JPEG_QUALITY, 85])[1].tobytes())
     return file.name
 
 
 def draw(runs: Runs) -> Iterator[str]:
-    images, export = runs.out / "images", runs.out / "davis17/cvat"
-    flowcut("export", runs.labels("davis17"), "--format", "cvat", "--out", export)
-    yield save([[with_polygons(runs, export, clip) for clip in ("parkour", "cows", "blackswan")]], images / "cvat.jpg")
-    for name, (rows, clips) in GRIDS.items():
-        yield save([[with_masks(runs, run, clip) for clip in clips] for run in rows], images / name)
+    images, export, default = runs.out / "images", runs.out / "footage/cvat", footage_labels(runs)
+    yield save([[with_masks(runs, default, clip) for clip in FOOTAGE]], images / "labels.jpg")
+    flowcut("export", default, "--format", "cvat", "--out", export)
+    yield save([[with_polygons(runs, export, clip) for clip in THREE_CLIPS]], images / "cvat.jpg")
+    runs.download(SIGLIP)
+    named = footage_labels(runs, "named", f"--classes {CLASSES},ball", THREE_CLIPS)
+    yield save([[with_masks(runs, named, clip) for clip in THREE_CLIPS]], images / "classes.jpg")
+    runs.download(SAM)
+    both = default, footage_labels(runs, "best", "--preset best", TWO_CLIPS)
+    yield save([[with_masks(runs, labels, clip) for clip in TWO_CLIPS] for labels in both], images / "outlines.jpg")
