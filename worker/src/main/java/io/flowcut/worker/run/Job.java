@@ -143,7 +143,8 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
                             new Storage(service.durable() ? config.storage().shared() : store(config.storage(), out));
                     RunFolder.Staging staging = folder.stage(storage, local.progress());
                     Steps steps = pipeline.open(storage, config);
-                    FlowCutWorker worker = new FlowCutWorker(service, config.worker(), steps, diskFull::set)) {
+                    FlowCutWorker worker =
+                            new FlowCutWorker(service, storage.artifacts(), config.worker(), steps, diskFull::set)) {
                 Opened opened = new Opened(config, service, steps, staging, started, listener::note);
                 Submission<?, T> submission = local.during("preparing", () -> kind.submission(opened));
                 return work(opened, submission, worker, local, () -> failIfFull(diskFull.get()));

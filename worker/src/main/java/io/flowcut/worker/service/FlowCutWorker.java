@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.temporal.client.WorkflowClient;
@@ -38,8 +39,9 @@ public final class FlowCutWorker implements AutoCloseable {
      *
      * @param diskFull is told the message of each step that meets a full disk
      */
-    public FlowCutWorker(TemporalService service, WorkerConfig config, Steps steps, Consumer<String> diskFull) {
-        this(service.client(), new QueueWorkers(service.durable(), diskFull), List.of());
+    public FlowCutWorker(
+            TemporalService service, ArtifactStore store, WorkerConfig config, Steps steps, Consumer<String> diskFull) {
+        this(service.client(), new QueueWorkers(setup(service, store), diskFull), List.of());
         workers.addTo(factory, config, EnumSet.allOf(WorkerQueue.class), Optional.empty(), steps);
     }
 
@@ -57,6 +59,13 @@ public final class FlowCutWorker implements AutoCloseable {
         WorkerFactoryOptions.Builder options = WorkerFactoryOptions.newBuilder();
         options.setWorkerInterceptors(interceptors.toArray(WorkerInterceptor[]::new));
         factory = WorkerFactory.newInstance(client, options.build());
+    }
+
+    private static QueueWorkers.Setup setup(TemporalService service, ArtifactStore store) {
+        if (service.durable()) {
+            return QueueWorkers.Setup.CLUSTER;
+        }
+        return store.isDistant() ? QueueWorkers.Setup.ALONE_WITH_S3 : QueueWorkers.Setup.ALONE_ON_DISK;
     }
 
     WorkerFactory factory() {

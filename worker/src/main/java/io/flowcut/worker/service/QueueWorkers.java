@@ -58,8 +58,19 @@ final class QueueWorkers extends AroundActivities {
     /** Our own words, and those of the operating system where a library passes them on. */
     private static final Pattern FULL = Pattern.compile("(?i)no space left|disk quota exceeded");
 
+    /** A short clip waits for S3 about as long as it computes, so twice the usual number of videos keeps the cores busy. */
+    private static final int VIDEOS_BESIDE_S3 = 4;
+
+    /** Where the process works, which decides how much a job gives it at a time. */
+    enum Setup {
+        /** Other workers can join its service, and jobs follow them. */
+        CLUSTER,
+        ALONE_ON_DISK,
+        ALONE_WITH_S3
+    }
+
     private final Consumer<String> diskFull;
-    private final boolean durable;
+    private final Setup setup;
     private final SlotCount slotsOfAll = new SlotCount();
     private final IdleTimer idle = new IdleTimer();
     private final IdleTimer chunksIdle = new IdleTimer();
@@ -67,20 +78,19 @@ final class QueueWorkers extends AroundActivities {
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
 
-    /**
-     * @param durable whether other workers can join the service, so that jobs follow them
-     * @param diskFull is told the message of each activity that meets a full disk, on the activity's thread
-     */
-    QueueWorkers(boolean durable, Consumer<String> diskFull) {
-        this.durable = durable;
+    /** @param diskFull is told the message of each activity that meets a full disk, on the activity's thread */
+    QueueWorkers(Setup setup, Consumer<String> diskFull) {
+        this.setup = setup;
         this.diskFull = diskFull;
     }
 
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        return durable
-                ? List.of(this, new NewerWorker(), Capacity.countedBy(slotsOfAll::last))
-                : List.of(this, new NewerWorker());
+        return switch (setup) {
+            case CLUSTER -> List.of(this, new NewerWorker(), Capacity.countedBy(slotsOfAll::last));
+            case ALONE_WITH_S3 -> List.of(this, new NewerWorker(), Capacity.offering(VIDEOS_BESIDE_S3));
+            case ALONE_ON_DISK -> List.of(this, new NewerWorker());
+        };
     }
 
     /**
@@ -95,12 +105,11 @@ final class QueueWorkers extends AroundActivities {
             Set<WorkerQueue> polled,
             Optional<WorkerDeploymentVersion> version,
             Steps steps) {
-        if (durable && polled.contains(WorkerQueue.CPU)) {
+        if (setup == Setup.CLUSTER && polled.contains(WorkerQueue.CPU)) {
             slotsOfAll.follow(factory, config.effectiveSlots());
         }
         for (WorkerQueue queue : polled) {
-            // A leg of a training takes the whole device, or all cores.
-            ClosingSlots slots = new ClosingSlots(queue == WorkerQueue.TRAINING ? 1 : config.effectiveSlots());
+            ClosingSlots slots = new ClosingSlots(slots(queue, config));
             beginning.add(slots);
             WorkerOptions.Builder options = options().setWorkerTuner(slots.tuner());
             if (queue == WorkerQueue.TRAINING) {
@@ -132,6 +141,15 @@ final class QueueWorkers extends AroundActivities {
             // Its queue dies with the scratch folder, so that it needs no versions.
             add(factory, steps.hostQueue(), options().setMaxConcurrentActivityExecutionSize(HOST_SLOTS), steps);
         }
+    }
+
+    private int slots(WorkerQueue queue, WorkerConfig config) {
+        if (queue == WorkerQueue.TRAINING) {
+            // A leg of a training takes the whole device, or all cores.
+            return 1;
+        }
+        boolean waits = setup == Setup.ALONE_WITH_S3 && queue == WorkerQueue.CPU && config.slots() == 0;
+        return Math.max(config.effectiveSlots(), waits ? VIDEOS_BESIDE_S3 : 1);
     }
 
     private Worker add(WorkerFactory factory, String queue, WorkerOptions.Builder options, Steps steps) {

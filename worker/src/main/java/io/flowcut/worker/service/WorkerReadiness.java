@@ -28,7 +28,7 @@ final class WorkerReadiness implements AutoCloseable {
     private final Storage storage;
     private final ScheduledExecutorService prober =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("readiness"));
-    private final QueueWorkers workers = new QueueWorkers(/* durable= */ true, this::suspend);
+    private final QueueWorkers workers = new QueueWorkers(QueueWorkers.Setup.CLUSTER, this::suspend);
     private Optional<String> trouble = Optional.of("starting");
 
     WorkerReadiness(Storage storage) {

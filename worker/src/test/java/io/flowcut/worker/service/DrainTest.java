@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -151,7 +152,8 @@ class DrainTest {
         });
         WorkerConfig oneAtATime = new WorkerConfig(1, 30, 0, "", "");
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker = new FlowCutWorker(service, oneAtATime, steps.steps(), full -> {})) {
+                FlowCutWorker worker =
+                        new FlowCutWorker(service, new MemoryStore(), oneAtATime, steps.steps(), full -> {})) {
             WorkerFactory others = WorkerFactory.newInstance(service.client());
             others.newWorker("test").registerWorkflowImplementationTypes(ChunksImpl.class);
             others.start();
@@ -173,7 +175,8 @@ class DrainTest {
     void aStepInWorkIsFinishedAndNotGivenToAnotherWorker() throws Exception {
         SlowProbe steps = new SlowProbe(() -> {});
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker = new FlowCutWorker(service, WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
+                FlowCutWorker worker = new FlowCutWorker(
+                        service, new MemoryStore(), WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
             worker.start();
             VideoWorkflow workflow = service.client()
                     .newWorkflowStub(

@@ -124,7 +124,8 @@ class WholeExperimentTest {
                 Storage storage = new Storage(config.storage().shared());
                 Steps steps =
                         new RequestPipeline(new StandardPipeline(environment()), environment()).open(storage, config);
-                FlowCutWorker worker = new FlowCutWorker(service, config.worker(), steps, full -> {})) {
+                FlowCutWorker worker =
+                        new FlowCutWorker(service, storage.artifacts(), config.worker(), steps, full -> {})) {
             worker.start();
             WorkflowOptions options =
                     WorkflowOptions.newBuilder().setTaskQueue(TaskQueues.CPU).build();

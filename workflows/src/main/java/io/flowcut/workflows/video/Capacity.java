@@ -59,7 +59,12 @@ public final class Capacity {
         };
     }
 
-    /** Empty where the user has chosen a parallelism, where no other worker can join, and in a run that an earlier release began. */
+    /** Makes the jobs of a worker that is alone offer an even number of activities at a time. */
+    public static WorkerInterceptor offering(int activities) {
+        return countedBy(() -> activities / OFFERED_PER_SLOT);
+    }
+
+    /** Empty where the user has chosen a parallelism, where the worker has neither interceptor, and in a run that an earlier release began. */
     public static Optional<Capacity> of(PipelineConfig config) {
         boolean follows = config.dataset().parallelism() == DatasetConfig.DEFAULT.parallelism()
                 && config.chunk().parallelism() == ChunkConfig.DEFAULT.parallelism()

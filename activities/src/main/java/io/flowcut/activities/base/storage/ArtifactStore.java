@@ -72,6 +72,11 @@ public class ArtifactStore implements RecordStore {
         return spills;
     }
 
+    /** Whether it lies in S3, where each call is waited for. */
+    public boolean isDistant() {
+        return root.path().isEmpty();
+    }
+
     FileSystem files() {
         return files;
     }
@@ -274,7 +279,7 @@ public class ArtifactStore implements RecordStore {
 
     @Override
     public Supplier<Optional<InputStream>> inOrder(List<String> keys) {
-        return root.path().isPresent() ? RecordStore.super.inOrder(keys) : new DistantRecords(this, keys);
+        return isDistant() ? new DistantRecords(this, keys) : RecordStore.super.inOrder(keys);
     }
 
     /** Does something that calls the store for each item, for many at once where it lies in S3. */
