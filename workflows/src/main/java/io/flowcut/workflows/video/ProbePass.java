@@ -10,7 +10,17 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /** Gives the parts of a long video's probe to several workers, which would otherwise wait while one decodes all of it. */
-record ProbePass(StagedWorkflow workflow, ActivityStubs<VideoActivities> cpu, VideoSource video) {
+final class ProbePass {
+    private final StagedWorkflow workflow;
+    private final ActivityStubs<VideoActivities> cpu;
+    private final VideoSource video;
+
+    ProbePass(StagedWorkflow workflow, ActivityStubs<VideoActivities> cpu, VideoSource video) {
+        this.workflow = workflow;
+        this.cpu = cpu;
+        this.video = video;
+    }
+
     /**
      * @param share how many parts may be in work now
      * @return the seconds of all parts
