@@ -4,6 +4,7 @@ import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
@@ -37,8 +38,7 @@ public record TrackClusters(ArtifactStore store) {
     public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
         String key = StepKey.of("clusters", 1)
                 .input(recorded)
-                .config(config.classes())
-                .config(config.matching())
+                .input(Json.text(config))
                 .hex();
         return Checkpoint.run(
                 store, key, /* resumes= */ true, progress, checkpoint -> cluster(recorded, config, checkpoint));

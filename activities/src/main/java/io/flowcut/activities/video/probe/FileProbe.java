@@ -109,7 +109,9 @@ public record FileProbe(
             // The same for a wrong range, before the file is read once more.
             selection.frames(index.apply(null));
             String content = effort == Effort.COUNT ? "" : digest(bytes);
-            if (place.path().isPresent() && !storage.files().stat(place).equals(Optional.of(entry))) {
+            // A small file in S3 was read from one copy.
+            boolean inPlace = place.path().isPresent() || bytes instanceof VideoBytes.InBlocks;
+            if (inPlace && !storage.files().stat(place).equals(Optional.of(entry))) {
                 throw FlowCutException.badInput(file, "the file changed while it was read");
             }
             boolean mirrored = decoder.orientation().mirrored();
