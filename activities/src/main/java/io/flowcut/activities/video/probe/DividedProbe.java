@@ -52,7 +52,7 @@ record DividedProbe(FileProbe file) {
 
     void process(int part) {
         if (part == 0) {
-            file.digest(file.bytes());
+            file.rememberedDigest();
         } else {
             packets().ifPresent(frames -> {
                 int parts = decodingParts(frames);

@@ -108,7 +108,7 @@ public record FileProbe(
                     times);
             // The same for a wrong range, before the file is read once more.
             selection.frames(index.apply(null));
-            String content = effort == Effort.COUNT ? "" : digest(bytes);
+            String content = effort == Effort.COUNT ? "" : rememberedDigest().orElseGet(() -> digest(bytes));
             // A small file in S3 was read from one copy.
             boolean inPlace = place.path().isPresent() || bytes instanceof VideoBytes.InBlocks;
             if (inPlace && !storage.files().stat(place).equals(Optional.of(entry))) {
@@ -208,11 +208,14 @@ public record FileProbe(
         return new VideoContainer(bytes, entry.location().toString(), new Codecs(storage.extraCodecs()));
     }
 
-    /** To remember that of a small file would cost more requests than it saves. */
-    String digest(VideoBytes bytes) {
-        if (entry.size() > VideoBytes.LARGEST_COPY) {
-            return new FileDigest(storage, entry, cache.ofFile(entry), progress).find();
-        }
+    /** Computes and stores the digest, unless it is stored. Empty for a small file, where that would cost more requests than it saves. */
+    Optional<String> rememberedDigest() {
+        return entry.size() > VideoBytes.LARGEST_COPY
+                ? Optional.of(new FileDigest(storage, entry, cache.ofFile(entry), progress).find())
+                : Optional.empty();
+    }
+
+    private String digest(VideoBytes bytes) {
         try (InputStream in = bytes.open()) {
             return new Sha256()
                     .stream(in, progress.countingBytes("hashed", entry.size())).hex();

@@ -31,14 +31,18 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
 
     /** Looks at files, not into them. Each choice of frames and pixels is remembered by itself. */
     static ProbeCache of(ArtifactStore store, Clock clock, List<Entry> files, Optional<VideoSource.Choice> choice) {
-        Sha256 digest =
-                new Sha256().text(VERSION).text(choice.map(Object::toString).orElse(""));
-        files.forEach(digest::state);
         Instant latest = clock.instant().minus(SETTLED);
         boolean settled = files.stream()
                 .allMatch(file ->
                         file.location().path().isEmpty() || file.modified().isBefore(latest));
-        return new ProbeCache(store, digest.hex(), settled);
+        return new ProbeCache(store, keyOf(files, choice), settled);
+    }
+
+    private static String keyOf(List<Entry> files, Optional<VideoSource.Choice> choice) {
+        Sha256 digest =
+                new Sha256().text(VERSION).text(choice.map(Object::toString).orElse(""));
+        files.forEach(digest::state);
+        return digest.hex();
     }
 
     /** For a question that must not write to the store. It knows nothing, and remembers nothing. */
@@ -65,8 +69,7 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
 
     /** For what holds of one of its files, whichever frames and pixels are chosen. */
     ProbeCache ofFile(Entry file) {
-        return new ProbeCache(
-                store, new Sha256().text(VERSION).text("").state(file).hex(), settled);
+        return new ProbeCache(store, keyOf(List.of(file), Optional.empty()), settled);
     }
 
     /** The digest of the files, which is computed unless it is remembered. */

@@ -60,13 +60,9 @@ class ResumedProbeTest {
     @CsvSource({"mp4, 1", "avi, 1", "mp4, 2"})
     void aProbeThatIsStoppedGoesOnAfterItsLastSectionAndFindsTheSame(String format, int stoppedInPass)
             throws Exception {
-        Path file = TestVideo.mpeg4(format, SIDE, SIDE)
-                .withBFrames()
-                .keyEvery(70)
-                .showing(ResumedProbeTest::frame)
-                .write(folder.resolve("long." + format), FRAMES);
+        Path file = video(format).showing(ResumedProbeTest::frame).write(folder.resolve("long." + format), FRAMES);
         VideoSource source = new VideoSource("long", file.toUri().toString(), Optional.empty());
-        VideoProber prober = new VideoProber(new LocalStorage(new MemoryStore()), LATER);
+        VideoProber prober = prober();
         int[] passes = {0};
         StepProgress stopping = frames -> {
             if (frames == Survey.SECTION + 150 && ++passes[0] == stoppedInPass) {
@@ -78,7 +74,7 @@ class ResumedProbeTest {
         List<Integer> reported = new ArrayList<>();
         VideoInfo resumed = prober.probe(source, reported::add);
 
-        VideoInfo undisturbed = new VideoProber(new LocalStorage(new MemoryStore()), LATER).probe(source);
+        VideoInfo undisturbed = prober().probe(source);
         assertThat(undisturbed.frames()).isEqualTo(FRAMES);
         assertThat(undisturbed.footage().bars()).isTrue();
         assertThat(undisturbed.view().frames()).isBetween(FRAMES - 250, FRAMES - 100);
@@ -95,6 +91,10 @@ class ResumedProbeTest {
         return new RgbImage(SIDE, SIDE, pixels);
     }
 
+    private static TestVideo video(String format) {
+        return TestVideo.mpeg4(format, SIDE, SIDE).withBFrames().keyEvery(70);
+    }
+
     private static VideoProber prober() {
         return new VideoProber(new LocalStorage(new MemoryStore()), LATER);
     }
@@ -103,11 +103,7 @@ class ResumedProbeTest {
     @CsvSource({"matroska, false", "mp4, true"})
     void partsInAnyOrderLeaveTheProbeNothingToDecodeUnlessTheFileIsDamaged(String format, boolean damaged)
             throws Exception {
-        Path file = TestVideo.mpeg4(format, SIDE, SIDE)
-                .withBFrames()
-                .keyEvery(70)
-                .showing(ResumedProbeTest::noisy)
-                .write(folder.resolve("long"), FRAMES);
+        Path file = video(format).showing(ResumedProbeTest::noisy).write(folder.resolve("long"), FRAMES);
         if (damaged) {
             byte[] bytes = Files.readAllBytes(file);
             Arrays.fill(bytes, bytes.length / 4, bytes.length / 4 + 20_000, (byte) 0);
