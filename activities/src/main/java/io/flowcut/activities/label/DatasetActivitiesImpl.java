@@ -110,7 +110,7 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
             StepProgress progress) {
         Location folder = Location.of(request.output());
         MaskExport export = new MaskExport(store, names);
-        WrittenMasks written = new WrittenMasks(outputs, folder, progress);
+        WrittenMasks written = new WrittenMasks(outputs, folder, store, progress);
         Set<String> others = new HashSet<>(written.videos());
         StepProgress counted = progress.tally("folders of masks checked");
         for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {

@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
@@ -19,6 +20,7 @@ import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.Naming;
@@ -30,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,7 +56,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         List<MatchingResult> parts =
                 proposers.stream().map(proposer -> match(proposer, shots)).toList();
         if (all.size() == 1 && !all.get(0).tracking().prompts()) {
-            return named(parts.get(0), proposers, false);
+            return named(parts.get(0), proposers, () -> false);
         }
         MatchingResult combined = new VideoMatching(host.store())
                 .combine(
@@ -64,15 +67,24 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         plan.proposers() + " " + TrackCombination.VERSION
                                 + revision.map(Role.Revision::identity).orElse(""),
                         (found, spill, checkpoint) -> {
-                            List<Track> tracks =
-                                    found.isEmpty() ? List.of() : combine(found, proposers, plan, spill, checkpoint);
-                            return revision.map(one -> one.change().apply(tracks, spill))
+                            List<Track> tracks = found.isEmpty()
+                                    ? List.of()
+                                    : checkpoint.once(() -> combine(found, proposers, plan, spill, checkpoint));
+                            return revision.map(one -> one.change().apply(tracks, spill, checkpoint))
                                     .orElse(tracks);
                         },
                         progress);
-        Set<String> used = new HashSet<>();
-        VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
-        return named(combined, all, used.contains(ClassNames.NONE));
+        return named(combined, all, () -> hasUnnamed(combined.tracks()));
+    }
+
+    private boolean hasUnnamed(ArtifactRef tracks) {
+        String key = StepKey.of("unnamed tracks", 1).input(tracks).hex();
+        boolean resumes = video.view().frames() >= Checkpoint.WORTHWHILE;
+        return Checkpoint.remembered(host.store(), key, resumes, Boolean.class, progress, checkpoint -> {
+            Set<String> used = VideoTracks.summarise(
+                    host.store(), tracks, checkpoint, HashSet::new, (names, track) -> names.add(track.className()));
+            return used.contains(ClassNames.NONE);
+        });
     }
 
     private MatchingResult match(Proposer proposer, List<Integer> shots) {
@@ -109,12 +121,14 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
             List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill, Checkpoint checkpoint) {
         List<List<Track>> all = new ArrayList<>(found);
         if (proposers.get(0).role() instanceof Role.KeepsGivenMasks given) {
-            all.set(0, checkpoint.once(() -> given.insertion().into(all.get(0), video, host.store(), spill, progress)));
+            all.set(
+                    0,
+                    checkpoint.once(() -> given.insertion().into(all.get(0), video, host.store(), spill, checkpoint)));
         }
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
             Proposer stronger = proposers.get(i);
-            List<Track> weak = admitted(tracks, stronger);
+            List<Track> weak = admitted(tracks, stronger, checkpoint);
             TrackCombination.Masks preferred = stronger.tracking().prompts()
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
@@ -125,26 +139,28 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         return Lineage.carry(tracks, all);
     }
 
-    private List<Track> admitted(List<Track> weak, Proposer stronger) {
+    private List<Track> admitted(List<Track> weak, Proposer stronger, Checkpoint checkpoint) {
         View view = View.of(video, host.store());
         BitSet exclusive = new BitSet();
         work.chosenShots(stronger, host, progress).orElse(List.of()).stream()
                 .flatMapToInt(shot -> IntStream.range(shot.first(), shot.end()))
                 .flatMap(view::span)
                 .forEach(exclusive::set);
-        return exclusive.isEmpty()
-                ? weak
-                : weak.stream()
-                        .filter(track -> 2
-                                        * track.masks().stream()
-                                                .filter(mask -> exclusive.get(mask.frame()))
-                                                .count()
-                                < track.masks().size())
-                        .toList();
+        if (exclusive.isEmpty()) {
+            return weak;
+        }
+        return checkpoint.loop("tracks compared with the shots", weak, ArrayList::new, (kept, track) -> {
+            long inside = track.masks().stream()
+                    .filter(mask -> exclusive.get(mask.frame()))
+                    .count();
+            if (2 * inside < track.masks().size()) {
+                kept.add(track);
+            }
+        });
     }
 
     /** @param unnamed whether a track has no class */
-    private MatchingResult named(MatchingResult matched, List<Proposer> proposers, boolean unnamed) {
+    private MatchingResult named(MatchingResult matched, List<Proposer> proposers, BooleanSupplier unnamed) {
         List<Proposer.Classes> naming = proposers.stream()
                 .map(proposer -> proposer.classes(host.store()))
                 .filter(own -> !own.names().isEmpty())
@@ -154,7 +170,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         }
         List<ClassDefinitions.Definition> classes = Stream.concat(
                         naming.stream().flatMap(own -> own.names().stream()),
-                        unnamed ? Stream.of(ClassNames.NONE) : Stream.empty())
+                        unnamed.getAsBoolean() ? Stream.of(ClassNames.NONE) : Stream.empty())
                 .distinct()
                 .map(ClassDefinitions.Definition::of)
                 .toList();

@@ -1,37 +1,64 @@
 package io.flowcut.activities.label;
 
+import com.google.common.collect.Lists;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.workflows.video.VideoInfo;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What lies in {@code masks/} of an output folder, counted for each video in one listing. */
+/** What lies in {@code masks/} of an output folder, counted for each video. Another attempt goes on with the next videos. */
 public final class WrittenMasks {
-    private final Map<String, Folder> folders = new HashMap<>();
+    private final Map<String, Folder> folders;
 
-    private record Folder(int files, Instant oldest) {}
+    private record Folder(int files, Instant oldest) {
+        Folder plus(Folder other) {
+            return new Folder(files + other.files, Collections.min(List.of(oldest, other.oldest)));
+        }
+    }
 
-    public WrittenMasks(FileSystem files, Location output, StepProgress progress) {
-        StepProgress counted = progress.tally("masks counted");
+    public WrittenMasks(FileSystem files, Location output, ArtifactStore store, StepProgress progress) {
         Location masks = output.resolve(OutputNames.MASKS);
-        files.walk(masks, file -> {
-            counted.finished(0);
-            String path = file.location().in(masks);
-            if (path.endsWith(".png") && path.contains("/")) {
-                folders.merge(
-                        path.substring(0, path.indexOf('/')),
-                        new Folder(1, file.modified()),
-                        (some, one) ->
-                                new Folder(some.files() + 1, Collections.min(List.of(some.oldest(), one.oldest()))));
+        folders = Checkpoint.withinTask(store, "masks in " + output.uri(), progress, checkpoint -> {
+            List<String> videos = checkpoint.once(() -> foldersIn(files, masks));
+            StepProgress counted = progress.tally("masks counted");
+            return checkpoint.loop(
+                    "groups of folders counted",
+                    Lists.partition(videos, Parallel.REQUESTS),
+                    HashMap::new,
+                    (all, next) -> {
+                        Map<String, Folder> shared = Collections.synchronizedMap(all);
+                        Parallel.forEach(
+                                masks,
+                                next,
+                                video -> files.walk(masks.resolve(video), file -> {
+                                    counted.finished(0);
+                                    if (file.location().name().endsWith(".png")) {
+                                        shared.merge(video, new Folder(1, file.modified()), Folder::plus);
+                                    }
+                                }));
+                    });
+        });
+    }
+
+    private static List<String> foldersIn(FileSystem files, Location masks) {
+        List<String> names = new ArrayList<>();
+        files.list(masks, entry -> {
+            if (entry.folder()) {
+                names.add(entry.location().name());
             }
         });
+        return names;
     }
 
     /** How many frames of a video have their file. */

@@ -80,9 +80,10 @@ public final class MaskSpill implements AutoCloseable {
         return new MaskSpill(store.spills(), () -> counted.finished(0));
     }
 
-    /** One whose masks are stored with a checkpoint, and live as long. All pages go to the file, so that each is stored only once. */
+    /** One whose masks are stored with a checkpoint, and live as long. If it resumes, all pages go to the file, so that each is stored only once. */
     public static MaskSpill of(Checkpoint checkpoint) {
-        return checkpoint.resource(new MaskSpill(checkpoint.spill(), Long.MIN_VALUE, SignOfLife::give));
+        return checkpoint.resource(
+                new MaskSpill(checkpoint.spill(), checkpoint.resumes() ? Long.MIN_VALUE : IN_MEMORY, SignOfLife::give));
     }
 
     /** One in the system's folder for temporary files. */

@@ -22,7 +22,9 @@ public final class ContactSheet {
     private final int mostColumns;
     private final int cellWidth;
     private final int cellHeight;
-    private final List<BufferedImage> cells = new ArrayList<>();
+
+    /** The pixels of each cell, so that a checkpoint can hold them; none for an empty cell. */
+    private final List<int[]> cells = new ArrayList<>();
 
     /** Four small images in a row. */
     public ContactSheet() {
@@ -59,13 +61,13 @@ public final class ContactSheet {
                 : "..." + caption.substring(caption.length() - LONGEST_CAPTION);
         lettering.draw(graphics, shown, 0, cellHeight + CAPTION - 7, 0x404040, 1);
         graphics.dispose();
-        cells.add(cell);
+        cells.add(cell.getRGB(0, 0, cellWidth, cellHeight + CAPTION, null, 0, cellWidth));
     }
 
     /** Leaves the rest of a row empty. */
     public void endRow() {
         while (cells.size() % mostColumns != 0) {
-            cells.add(new BufferedImage(1, 1, BufferedImage.TYPE_INT_ARGB));
+            cells.add(new int[0]);
         }
     }
 
@@ -75,11 +77,18 @@ public final class ContactSheet {
         int across = cellWidth + GAP;
         int down = cellHeight + CAPTION + GAP;
         BufferedImage sheet = new BufferedImage(columns * across + GAP, rows * down + GAP, BufferedImage.TYPE_INT_RGB);
-        Graphics2D graphics = begin(sheet);
+        begin(sheet).dispose();
         for (int i = 0; i < cells.size(); i++) {
-            graphics.drawImage(cells.get(i), GAP + i % columns * across, GAP + i / columns * down, null);
+            int[] pixels = cells.get(i);
+            sheet.setRGB(
+                    GAP + i % columns * across,
+                    GAP + i / columns * down,
+                    cellWidth,
+                    pixels.length / cellWidth,
+                    pixels,
+                    0,
+                    cellWidth);
         }
-        graphics.dispose();
         return ImageEncoder.png(sheet);
     }
 

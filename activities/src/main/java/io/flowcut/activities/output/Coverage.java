@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.View;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
@@ -23,10 +24,19 @@ public record Coverage(LabelledFrames frames, @Nullable Rle ignored) {
     }
 
     public static Coverage of(VideoInfo video, ArtifactStore store) {
-        FootageConfig settings = video.source().settings();
-        boolean whole = (settings.region() + settings.ignore()).isEmpty();
         return new Coverage(
-                video.labelled(), whole ? null : View.of(video, store).leftOut().orElse(null));
+                video.labelled(),
+                isWhole(video) ? null : View.of(video, store).leftOut().orElse(null));
+    }
+
+    /** What {@link #of} reads from the store. */
+    public static List<ArtifactRef> reads(VideoInfo video) {
+        return isWhole(video) ? List.of() : List.of(video.view().index());
+    }
+
+    private static boolean isWhole(VideoInfo video) {
+        FootageConfig settings = video.source().settings();
+        return (settings.region() + settings.ignore()).isEmpty();
     }
 
     /** Whether a track comes into it: one of its masks lies within the range, and mostly on pixels that were looked at. */

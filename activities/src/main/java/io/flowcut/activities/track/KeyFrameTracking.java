@@ -137,18 +137,20 @@ final class KeyFrameTracking {
      * @param motions gives the motion of the shot's frames once more
      */
     List<Track> finish(IntFunction<Motion> motions, Checkpoint checkpoint) {
-        List<Track> tracks = checkpoint.once(this::inKeyFrames);
+        List<Track> tracks = checkpoint.once(() -> inKeyFrames(checkpoint));
         // Prompts say themselves where an object is hidden.
         int maxGap = rules.prompts() ? 1 : config.maxGap();
         return new MaskInterpolation(keys.stream().toArray(), partial, frames, maxGap)
                 .process(tracks, motions, spill, checkpoint);
     }
 
-    private List<Track> inKeyFrames() {
-        track();
-        List<Track> tracks = new ArrayList<>(given.tracks());
+    private List<Track> inKeyFrames(Checkpoint checkpoint) {
+        List<Track> tracks = new ArrayList<>(checkpoint.once(() -> {
+            track();
+            return given.tracks();
+        }));
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
-        for (Track track : tracker.finish()) {
+        for (Track track : tracker.finish(checkpoint)) {
             tracks.add(track.numbered(++last));
         }
         return tracks;

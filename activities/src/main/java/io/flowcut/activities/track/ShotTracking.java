@@ -116,7 +116,7 @@ final class ShotTracking implements AutoCloseable {
                     new FrameObjects(frame.frame() - shot.first(), frame.width(), frame.height(), frame.objects()),
                     motions.at(t));
         });
-        return finished.finish();
+        return finished.finish(checkpoint);
     }
 
     private void fromKeyFrames(FrameRange shot, Tracked tracked) {
@@ -132,13 +132,13 @@ final class ShotTracking implements AutoCloseable {
             tracked.families.add(related);
             return;
         }
-        for (Track track : inWhole(tracks, shot)) {
+        checkpoint.forEach("tracks collected", inWhole(tracks, shot), track -> {
             if (tracking.isGiven(track)) {
                 track.masks().forEach(mask -> tracked.given.add(track.id(), track.named(), mask));
             } else {
                 tracked.found.add(track);
             }
-        }
+        });
     }
 
     private <S> S eachFrame(FrameRange shot, Supplier<S> start, ObjIntConsumer<S> add) {

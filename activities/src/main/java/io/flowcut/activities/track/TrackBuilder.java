@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowField;
@@ -237,16 +238,24 @@ public final class TrackBuilder {
 
     /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
     public List<Track> finish() {
-        link(frames);
-        settle(frames);
-        finished.removeIf(one -> one.track().masks().size() < fewestFrames());
-        List<Fragment> kept = (rules.needsEvidence() ? TrackEvidence.scored(finished, frames) : finished)
+        return finish(Checkpoint.none());
+    }
+
+    /** The same as a part of a step that resumes. */
+    List<Track> finish(Checkpoint checkpoint) {
+        List<Fragment> all = checkpoint.once(() -> {
+            link(frames);
+            settle(frames);
+            finished.removeIf(one -> one.track().masks().size() < fewestFrames());
+            return finished;
+        });
+        List<Fragment> kept = (rules.needsEvidence() ? TrackEvidence.scored(all, frames, checkpoint) : all)
                 .stream()
                         .filter(one -> one.track().score() >= config.minTrackScore())
                         .toList();
         return ranked(
                 rules.count() > 0
-                        ? Individuals.of(kept, rules.count(), spill)
+                        ? Individuals.of(kept, rules.count(), spill, checkpoint)
                         : kept.stream().map(Fragment::track).toList());
     }
 

@@ -136,7 +136,7 @@ public record VideoMatching(ArtifactStore store) {
                     "sets of tracks read",
                     parts,
                     ArrayList::new,
-                    (read, part) -> read.add(VideoTracks.read(store, part.tracks(), spill)));
+                    (read, part) -> read.add(VideoTracks.read(store, part.tracks(), spill, checkpoint)));
             List<Track> tracks = checkpoint.once(() -> combination.of(proposed, spill, checkpoint));
             SpilledJsonLines segments = checkpoint.once(() -> new SpilledJsonLines(checkpoint.spill()));
             pair(VideoTracks.of(video, tracks), View.of(video, store), shots, config, segments, checkpoint);

@@ -2,6 +2,8 @@ package io.flowcut.activities.track;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.google.common.collect.Streams;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
@@ -15,12 +17,18 @@ import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** All tracks of a video of so many frames, by id. */
 public record VideoTracks(String videoId, int frames, int width, int height, List<Track> tracks) {
+    private static final String READ = "tracks read";
+
     public VideoTracks {
         tracks = List.copyOf(tracks);
     }
@@ -40,15 +48,12 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
 
     /** The same, for as long as a spill is open. */
     public static VideoTracks read(ArtifactStore store, VideoResult video, MaskSpill spill) {
-        return of(video.info(), read(store, video.tracks(), spill));
+        return of(video.info(), read(store, video.tracks(), spill, Checkpoint.none()));
     }
 
-    static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
-        List<Track> tracks = new ArrayList<>();
-        try (JsonLines.Reader<Track> reader = open(store, stored, spill)) {
-            reader.forEachRemaining(tracks::add);
-        }
-        return tracks;
+    static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill, Checkpoint checkpoint) {
+        return checkpoint.loopFrom(
+                READ, first -> open(store, stored, spill, first).stream(), ArrayList::new, List::add);
     }
 
     /** Whether a track has a mask that a person gave as a prompt, and so counts as checked. */
@@ -59,25 +64,44 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
     /** Hands over one track after the other. The list of its masks is not to be kept. */
     public static void forEach(
             ArtifactStore store, VideoResult video, StepProgress progress, Consumer<Track> consumer) {
-        forEach(store, video.tracks(), progress, consumer);
-    }
-
-    /** The same of any stored tracks. */
-    public static void forEach(
-            ArtifactStore store, ArtifactRef tracks, StepProgress progress, Consumer<Track> consumer) {
-        try (MaskSpill spill = MaskSpill.beside(store, progress);
-                JsonLines.Reader<Track> reader = open(store, tracks, spill)) {
-            while (reader.hasNext()) {
-                consumer.accept(reader.next());
-                spill.clear();
-            }
+        try (Stream<Track> tracks = from(0, store, video.tracks(), progress)) {
+            tracks.forEachOrdered(consumer);
         }
     }
 
-    private static JsonLines.Reader<Track> open(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
+    /** The same for a step that adds each track to a value, and resumes with the next track. */
+    public static <S> S summarise(
+            ArtifactStore store,
+            ArtifactRef tracks,
+            Checkpoint checkpoint,
+            Supplier<S> start,
+            BiConsumer<S, Track> add) {
+        return checkpoint.loopFrom(READ, first -> from(first, store, tracks, checkpoint.progress()), start, add);
+    }
+
+    /** The tracks after so many, in a stream that must be closed. The masks of each live until the next one is asked for. */
+    public static Stream<Track> from(int first, ArtifactStore store, ArtifactRef tracks, StepProgress progress) {
+        MaskSpill spill = MaskSpill.beside(store, progress);
+        JsonLines.Reader<Track> reader = open(store, tracks, spill, first);
+        Iterator<Track> oneAtATime = new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return reader.hasNext();
+            }
+
+            @Override
+            public Track next() {
+                spill.clear();
+                return reader.next();
+            }
+        };
+        return Streams.stream(oneAtATime).onClose(reader::close).onClose(spill::close);
+    }
+
+    private static JsonLines.Reader<Track> open(ArtifactStore store, ArtifactRef stored, MaskSpill spill, int first) {
         // A full disk or a stop, which the spill may meet, is no fault of the JSON.
         ObjectReader tracks = Json.COMPACT.readerFor(Track.class).without(DeserializationFeature.WRAP_EXCEPTIONS);
-        return JsonLines.open(store, stored, tracks.withAttribute(MaskSpill.class, spill));
+        return JsonLines.open(store, stored, tracks.withAttribute(MaskSpill.class, spill), first);
     }
 
     /** Stores other tracks for a video, and the training segments that they make. */

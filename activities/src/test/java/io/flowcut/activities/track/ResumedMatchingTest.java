@@ -59,6 +59,16 @@ class ResumedMatchingTest {
         assertResumes(store -> matching(store, rules));
     }
 
+    @ParameterizedTest
+    @MethodSource("rules")
+    void eachPassOverTheFinishedTracksGoesOnWithTheNextTrack(TrackingRules rules) {
+        MatchingResult undisturbed = matching(new MemoryStore(), rules).apply(done -> {});
+
+        MatchingResult resumed = Preemptions.surviveEach("tracks", matching(new MemoryStore(), rules));
+
+        assertThat(resumed.with(undisturbed.stats())).isEqualTo(undisturbed);
+    }
+
     @Test
     void theCombinationOfTwoProposersResumesToo() {
         assertResumes(store -> {

@@ -101,9 +101,9 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
 
     Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
         InputResolver resolver = new InputResolver(storage, config.footage());
-        StepProgress counted = progress.counting("videos found", 0);
+
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
-        List<VideoSource> videos = resolver.resolve(inputs, known, counted::finished);
+        List<VideoSource> videos = resolver.resolve(inputs, known, progress);
         return new Inputs(videos.stream().map(regions::apply).toList(), resolver.prompts());
     }
 

@@ -290,7 +290,7 @@ final class RunFolder implements AutoCloseable {
                 packed.requireParts(packed.manifest());
                 return;
             }
-            WrittenMasks written = new WrittenMasks(files, root, progress);
+            WrittenMasks written = new WrittenMasks(files, root, storage.artifacts(), progress);
             for (VideoResult video : new Outcomes(storage.artifacts()).labelled(result.outcomes())) {
                 int masks = written.count(video.info());
                 int frames = video.info().labelled().count();

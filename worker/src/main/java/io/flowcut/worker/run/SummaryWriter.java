@@ -155,6 +155,7 @@ final class SummaryWriter {
                 info -> waiting.complete(info.digest(), FrameRanges.with(complete.of(info), givenCompletely(info)));
         Function<VideoResult, Video> described =
                 video -> video(video, Coverage.of(video.info(), store).ignored(), completeFrames.apply(video.info()));
+        Iterable<VideoResult> prefetched = Outcomes.prefetched(store, labelled, video -> Coverage.reads(video.info()));
         DoubtRanking doubts = rank(labelled, completeFrames);
         int failed = result.failedVideos();
         Counts counts = new Counts(
@@ -180,7 +181,7 @@ final class SummaryWriter {
                 warnings(result, labelled, doubts),
                 doubts,
                 result.failures(),
-                () -> Streams.stream(labelled).map(described).iterator(),
+                () -> Streams.stream(prefetched).map(described).iterator(),
                 ConfigSchema.sections(ConfigSchema.keys(config)));
     }
 

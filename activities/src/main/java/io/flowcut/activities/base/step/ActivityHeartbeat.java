@@ -150,7 +150,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         return Math.max(1, context.getInfo().getAttempt());
     }
 
-    /** Names the activity, the same in all of its attempts. */
+    @Override
     public String task() {
         return context.getInfo().getWorkflowRunId() + "/" + context.getInfo().getActivityId();
     }

@@ -1,19 +1,28 @@
 package io.flowcut.activities.base.step;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.SpillFile;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.video.FrameRange;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +46,7 @@ public final class Checkpoint {
     private final SpillFile spill;
     private final List<Object> resources = new ArrayList<>();
     private final Supplier<Optional<CheckpointStore>> opener;
+    private final Use use;
 
     private Optional<CheckpointStore> stored = Optional.empty();
     private boolean opened;
@@ -50,19 +60,29 @@ public final class Checkpoint {
         void awaitBackgroundWork();
     }
 
+    private enum Use {
+        NONE,
+        SAVE,
+        LOAD_AND_SAVE
+    }
+
     private static final class Call {
         private @Nullable Object value;
         private int iterations;
+        private boolean finished;
         private final List<Call> nested = new ArrayList<>();
 
         /** How many of the nested calls this attempt has reached. */
         private transient int reached;
     }
 
-    private Checkpoint(@Nullable ArtifactStore store, String key, SpillFile spill, StepProgress progress) {
+    private Checkpoint(@Nullable ArtifactStore store, String key, Use use, SpillFile spill, StepProgress progress) {
+        this.use = use;
         this.progress = progress;
         this.spill = spill;
-        opener = () -> Optional.ofNullable(store).map(one -> new CheckpointStore(one, key, spill, resources));
+        opener = () -> Optional.ofNullable(store)
+                .filter(any -> resumes())
+                .map(one -> new CheckpointStore(one, key, spill, resources));
     }
 
     /**
@@ -73,8 +93,48 @@ public final class Checkpoint {
      */
     public static <T> T run(
             ArtifactStore store, String key, boolean resumes, StepProgress progress, Function<Checkpoint, T> step) {
-        try (SpillFile spill = new SpillFile(store.spills())) {
-            Checkpoint checkpoint = new Checkpoint(resumes ? store : null, key, spill, progress);
+        return run(store, key, resumes ? Use.LOAD_AND_SAVE : Use.NONE, store.spills(), progress, step);
+    }
+
+    /** The same for a pass that other long ones follow. Where it resumes, its result is stored as JSON, so that a later loss does not repeat it. */
+    public static <T> T remembered(
+            ArtifactStore store,
+            String key,
+            boolean resumes,
+            Class<T> type,
+            StepProgress progress,
+            Function<Checkpoint, T> pass) {
+        Supplier<T> compute = () -> run(store, key, resumes, progress, pass);
+        return resumes ? StoredJson.computeIfAbsent(store, key, type, compute) : compute.get();
+    }
+
+    /**
+     * The same for work that no key can stand for, since it reads or writes the user's folders. Only attempts of the same activity continue it,
+     * so short work costs no request.
+     *
+     * @param name tells it from other work of that activity
+     */
+    public static <T> T withinTask(
+            ArtifactStore store, String name, StepProgress progress, Function<Checkpoint, T> work) {
+        return withinTask(store, name, store.spills(), progress, work);
+    }
+
+    /** The same with the spill file in another folder than scratch. */
+    public static <T> T withinTask(
+            ArtifactStore store, String name, Path spills, StepProgress progress, Function<Checkpoint, T> work) {
+        Use use = progress.task().isEmpty() ? Use.NONE : progress.attempt() == 1 ? Use.SAVE : Use.LOAD_AND_SAVE;
+        return run(store, progress.task() + " " + name, use, spills, progress, work);
+    }
+
+    private static <T> T run(
+            ArtifactStore store,
+            String key,
+            Use use,
+            Path spills,
+            StepProgress progress,
+            Function<Checkpoint, T> step) {
+        try (SpillFile spill = new SpillFile(spills)) {
+            Checkpoint checkpoint = new Checkpoint(store, key, use, spill, progress);
             T result = step.apply(checkpoint);
             checkpoint.stored.ifPresent(CheckpointStore::delete);
             return result;
@@ -83,7 +143,22 @@ public final class Checkpoint {
 
     /** For work that neither resumes nor reports progress. */
     public static Checkpoint none() {
-        return new Checkpoint(null, "", new SpillFile(WorkFolder.parent()), done -> {});
+        return none(done -> {});
+    }
+
+    /** For work that only reports progress. */
+    public static Checkpoint none(StepProgress progress) {
+        return new Checkpoint(null, "", Use.NONE, new SpillFile(WorkFolder.parent()), progress);
+    }
+
+    /** Whether its values may be stored. */
+    public boolean resumes() {
+        return use != Use.NONE;
+    }
+
+    /** For reports within a long iteration. A stop there loses the work since the last save. */
+    public StepProgress progress() {
+        return progress;
     }
 
     /** A file whose records are stored with the values. */
@@ -120,25 +195,52 @@ public final class Checkpoint {
     }
 
     private <S> S loop(StepProgress shown, int first, int end, Supplier<S> start, ObjIntConsumer<S> iteration) {
-        Call call = nextCall();
-        S state = valueOf(call, start);
-        while (first + call.iterations < end) {
-            within(call, () -> iteration.accept(state, first + call.iterations));
-            call.iterations++;
-            report(shown, first + call.iterations);
-        }
-        return state;
+        return iterate(
+                done -> shown.finished(first + done),
+                start,
+                (state, done) -> IntStream.range(first + done, end).boxed(),
+                iteration::accept);
     }
 
     /** The same for each item. A later attempt passes over the finished ones, so they must be cheap to get. */
     public <S, T> S loop(String what, Iterable<T> items, Supplier<S> start, BiConsumer<S, T> iteration) {
-        StepProgress shown = progress.counting(what, 0);
+        return loopFrom(what, done -> Streams.stream(Iterables.skip(items, done).iterator()), start, iteration);
+    }
+
+    /** The same for items that are costly to get. The function opens them after so many, and its stream is closed here. */
+    public <S, T> S loopFrom(String what, IntFunction<Stream<T>> items, Supplier<S> start, BiConsumer<S, T> iteration) {
+        return iterate(progress.counting(what, 0), start, (state, done) -> items.apply(done), iteration);
+    }
+
+    /** The same for a value that knows itself where the work goes on, and when it is finished. */
+    public <S> S loopUntil(String what, Predicate<S> finished, Supplier<S> start, Consumer<S> iteration) {
+        return iterate(
+                progress.counting(what, 0),
+                start,
+                (state, done) -> Stream.iterate(state, finished.negate(), same -> same),
+                (state, same) -> iteration.accept(state));
+    }
+
+    /** A loop without a value of its own, which may change those of earlier calls. */
+    public <T> void forEach(String what, Iterable<T> items, Consumer<T> iteration) {
+        loop(what, items, () -> true, (none, item) -> iteration.accept(item));
+    }
+
+    private <S, T> S iterate(
+            StepProgress shown,
+            Supplier<S> start,
+            BiFunction<S, Integer, Stream<T>> remaining,
+            BiConsumer<S, T> iteration) {
         Call call = nextCall();
         S state = valueOf(call, start);
-        for (T item : Iterables.skip(items, call.iterations)) {
-            within(call, () -> iteration.accept(state, item));
-            call.iterations++;
-            report(shown, call.iterations);
+        if (!call.finished) {
+            try (Stream<T> items = remaining.apply(state, call.iterations)) {
+                items.forEachOrdered(item -> {
+                    within(call, () -> iteration.accept(state, item));
+                    report(shown, ++call.iterations);
+                });
+            }
+            call.finished = true;
         }
         return state;
     }
@@ -147,7 +249,10 @@ public final class Checkpoint {
         if (!opened) {
             opened = true;
             stored = opener.get();
-            root = stored.flatMap(CheckpointStore::load).map(Call.class::cast).orElse(root);
+            root = stored.filter(any -> use == Use.LOAD_AND_SAVE)
+                    .flatMap(CheckpointStore::load)
+                    .map(Call.class::cast)
+                    .orElse(root);
             current = root;
         }
         if (current.reached == current.nested.size()) {

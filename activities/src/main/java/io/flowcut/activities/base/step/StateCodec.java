@@ -7,10 +7,16 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.FieldSerializer;
 import com.esotericsoftware.kryo.serializers.ImmutableCollectionsSerializers;
+import com.esotericsoftware.kryo.serializers.MapSerializer;
 import com.esotericsoftware.kryo.util.DefaultClassResolver;
 import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
 import com.esotericsoftware.kryo.util.MapReferenceResolver;
 import java.io.OutputStream;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.objenesis.strategy.StdInstantiatorStrategy;
@@ -22,8 +28,9 @@ import org.objenesis.strategy.StdInstantiatorStrategy;
 final class StateCodec {
     /** The bytes come from a store, so they must not name just any class of the libraries. */
     private static final Pattern ALLOWED = Pattern.compile("\\[+[BSIJFDZ]|(\\[+L)?("
-            + "io\\.flowcut\\.(activities|workflows)\\.[\\w.$]+"
+            + "io\\.flowcut\\.(activities|workflows|worker\\.report)\\.[\\w.$]+"
             + "|java\\.util\\.(ArrayList|ArrayDeque|BitSet|Optional|(Hash|LinkedHash|Tree)(Map|Set))"
+            + "|java\\.time\\.Instant"
             + "|org\\.apache\\.commons\\.codec\\.digest\\.PureJavaCrc32);?");
 
     private final Kryo kryo = new Kryo(new AllowedClasses(), new MapReferenceResolver()) {
@@ -51,6 +58,19 @@ final class StateCodec {
         kryo.setOptimizedGenerics(false);
         kryo.setInstantiatorStrategy(new DefaultInstantiatorStrategy(new StdInstantiatorStrategy()));
         ImmutableCollectionsSerializers.registerSerializers(kryo);
+        readAs(Collections.unmodifiableMap(new TreeMap<>()), LinkedHashMap::new);
+        readAs(Collections.unmodifiableNavigableMap(new TreeMap<>()), TreeMap::new);
+    }
+
+    /** A read-only view cannot be filled. The records that have one wrap the plain map again when they are constructed. */
+    private void readAs(Map<?, ?> view, Supplier<Map<Object, Object>> plain) {
+        kryo.register(view.getClass(), new MapSerializer<Map<Object, Object>>() {
+            @Override
+            protected Map<Object, Object> create(
+                    Kryo reader, Input in, Class<? extends Map<Object, Object>> type, int size) {
+                return plain.get();
+            }
+        });
     }
 
     private static final class AllowedClasses extends DefaultClassResolver {

@@ -49,4 +49,9 @@ public interface StepProgress {
     default int attempt() {
         return 1;
     }
+
+    /** Names the step, the same in all of its attempts; empty where no other attempt can follow. */
+    default String task() {
+        return "";
+    }
 }

@@ -53,6 +53,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
+    public boolean isFile(Location place) {
+        return of(place).isFile(place);
+    }
+
+    @Override
     public void list(Location folder, Consumer<Entry> found) {
         of(folder).list(folder, found);
     }

@@ -4,13 +4,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.lang3.function.FailableSupplier;
@@ -21,6 +25,7 @@ import org.apache.commons.lang3.function.FailableSupplier;
  */
 public final class JsonLines implements AutoCloseable {
     static final String MEDIA_TYPE = "application/gzip";
+    private static final int BUFFER = 1 << 16;
     private final ArtifactSink sink;
     private final OutputStream out;
     private int count;
@@ -28,7 +33,7 @@ public final class JsonLines implements AutoCloseable {
     public JsonLines(ArtifactStore store) {
         sink = store.create(MEDIA_TYPE);
         try {
-            out = new GZIPOutputStream(sink.stream(), 1 << 16);
+            out = new GZIPOutputStream(sink.stream(), BUFFER);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -76,14 +81,32 @@ public final class JsonLines implements AutoCloseable {
      * @throws FlowCutException of type Storage, here and from the iterator, when it cannot be read
      */
     public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, Class<T> type) {
-        return open(store, lines, Json.COMPACT.readerFor(type));
+        return open(store, lines, Json.COMPACT.readerFor(type), 0);
     }
 
-    /** The same with a reader of the caller's. */
-    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects) {
+    /** The same with a reader of the caller's, and without so many lines at the start. These are decompressed, but not parsed. */
+    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects, int skipped) {
         InputStream stream = store.open(lines);
         return new Reader<>(
-                lines.uri(), reading(lines.uri(), () -> objects.readValues(new GZIPInputStream(stream, 1 << 16))));
+                lines.uri(),
+                reading(lines.uri(), () -> objects.readValues(after(skipped, new GZIPInputStream(stream, BUFFER)))));
+    }
+
+    private static InputStream after(int lines, InputStream text) throws IOException {
+        if (lines == 0) {
+            return text;
+        }
+        byte[] buffer = new byte[BUFFER];
+        int left = lines;
+        for (int length = text.read(buffer); length >= 0; length = text.read(buffer)) {
+            for (int i = 0; i < length; i++) {
+                if (buffer[i] == '\n' && --left == 0) {
+                    return new SequenceInputStream(new ByteArrayInputStream(buffer, i + 1, length - i - 1), text);
+                }
+            }
+            SignOfLife.give();
+        }
+        return text;
     }
 
     public static <T> List<T> read(ArtifactStore store, ArtifactRef lines, Class<T> type) {
@@ -99,6 +122,11 @@ public final class JsonLines implements AutoCloseable {
         private Reader(String name, MappingIterator<T> objects) {
             this.name = name;
             this.objects = objects;
+        }
+
+        /** Closing it closes this. */
+        public Stream<T> stream() {
+            return Streams.stream(this).onClose(this::close);
         }
 
         @Override

@@ -11,13 +11,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Does the same with many files at a time: calls that wait for S3. */
 public final class Parallel {
     /** Half of the connections that a process has to S3. */
-    private static final int REQUESTS = 32;
+    public static final int REQUESTS = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
 
@@ -37,7 +38,13 @@ public final class Parallel {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<?>> all = new ArrayList<>(items.size());
-            items.forEach(item -> all.add(pool.submit(() -> action.accept(item))));
+            for (T item : items) {
+                Supplier<T> work = SignOfLife.delegated(() -> {
+                    action.accept(item);
+                    return item;
+                });
+                all.add(pool.submit(work::get));
+            }
             for (Future<?> one : all) {
                 one.get();
                 SignOfLife.give();

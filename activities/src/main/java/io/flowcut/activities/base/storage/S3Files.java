@@ -52,11 +52,19 @@ final class S3Files implements FileSystem {
     /** {@inheritDoc} Where an object and a folder have the same name, it is that which the name looks like. */
     @Override
     public Optional<Entry> stat(Location place) {
-        boolean likeAFile = place.name().contains(".") || place.name().length() == 64;
-        if (likeAFile) {
+        if (isNamedLikeAFile(place)) {
             return object(place).or(() -> folder(place));
         }
         return folder(place).or(() -> object(place));
+    }
+
+    @Override
+    public boolean isFile(Location place) {
+        return isNamedLikeAFile(place) ? object(place).isPresent() : FileSystem.super.isFile(place);
+    }
+
+    private static boolean isNamedLikeAFile(Location place) {
+        return place.name().contains(".") || place.name().length() == 64;
     }
 
     private Optional<Entry> object(Location file) {

@@ -2,13 +2,17 @@ package io.flowcut.activities.base.storage;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,22 @@ public final class SpillFile implements AutoCloseable {
         write(offset, Bytes.concat(Ints.toByteArray(record.length), record));
         end += Integer.BYTES + record.length;
         return offset;
+    }
+
+    /** A stream whose content is appended as records, and tells where each is read again. It must be closed. */
+    public OutputStream appending(LongConsumer offsets) {
+        OutputStream records = new OutputStream() {
+            @Override
+            public void write(int value) {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                offsets.accept(append(Arrays.copyOfRange(bytes, offset, offset + length)));
+            }
+        };
+        return new BufferedOutputStream(records, 1 << 16);
     }
 
     /** Appends {@link #bytes} of another spill file, which are asked for when they are first read. */

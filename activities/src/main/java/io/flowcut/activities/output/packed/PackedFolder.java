@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * The files of the packed layout in an output folder. New parts have other names than those that they replace, so the earlier labels
@@ -43,12 +43,13 @@ public record PackedFolder(FileSystem files, Location root) {
 
     /** The paths of the parts that are there, whether or not the manifest names them. */
     public Set<String> parts() {
-        Set<String> paths = new TreeSet<>();
-        for (String table : PackedManifest.TABLES) {
-            files.list(
-                    root.resolve(table),
-                    file -> paths.add(table + "/" + file.location().name()));
-        }
+        Set<String> paths = new ConcurrentSkipListSet<>();
+        Parallel.forEach(
+                root,
+                PackedManifest.TABLES,
+                table -> files.list(
+                        root.resolve(table),
+                        file -> paths.add(table + "/" + file.location().name())));
         paths.removeIf(path -> !PackedManifest.isPart(path));
         return paths;
     }
@@ -88,7 +89,7 @@ public record PackedFolder(FileSystem files, Location root) {
         Set<String> others = parts();
         manifest.parts().forEach(part -> others.remove(part.path()));
         files.delete(others.stream().map(root::resolve).toList());
-        PackedManifest.TABLES.forEach(table -> files.tidy(root.resolve(table)));
+        Parallel.forEach(root, PackedManifest.TABLES, table -> files.tidy(root.resolve(table)));
         if (has(OutputNames.SEGMENTS)) {
             removeMaskImages(manifest);
             files.delete(root.resolve(OutputNames.ANNOTATIONS));

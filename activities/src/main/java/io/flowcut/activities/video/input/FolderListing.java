@@ -1,14 +1,20 @@
 package io.flowcut.activities.video.input;
 
+import com.google.common.collect.Lists;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OwnOutputs;
+import io.flowcut.activities.base.storage.Parallel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -82,6 +88,11 @@ public record FolderListing(
                 .toList();
     }
 
+    /** The same without the names of all frames, for who only asks whether there are any. */
+    FolderListing withFirstFrameOnly() {
+        return new FolderListing(pictures.stream().limit(1).toList(), videos, folders, others, masks, outputs);
+    }
+
     /** The first names of many, for a message. */
     public static String some(List<String> names, int most) {
         String first = String.join(", ", names.subList(0, Math.min(most, names.size())));
@@ -90,30 +101,36 @@ public record FolderListing(
 
     /** The frames of a folder that is one video: its JPEG and PNG files, or else all other images. */
     public List<String> frames(FileSystem files, Location folder) {
-        return pictures.isEmpty() ? byContent(files, folder).pictures() : pictures;
+        return pictures.isEmpty() ? byContent(files, folder, Checkpoint.none()).pictures() : pictures;
     }
 
     /** Files that their content says to be images or videos, and those that are neither. */
     record ByContent(List<String> pictures, List<String> videos, List<String> rest) {}
 
     /** Looks into the files whose endings do not say what they are. */
-    ByContent byContent(FileSystem files, Location folder) {
-        ByContent found = new ByContent(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        Map<String, Integer> strange = new HashMap<>();
-        for (String name : others) {
-            String ending = InputKind.ending(name);
-            boolean looked = InputKind.of(name) == InputKind.OTHER
-                    && !PREVIEWS.contains(ending)
-                    && strange.getOrDefault(ending, 0) < LOOKED_INTO;
-            switch (looked ? InputKind.ofContent(files, folder.resolve(name)) : InputKind.OTHER) {
-                case PICTURE -> found.pictures.add(name);
-                case VIDEO -> found.videos.add(name);
-                default -> {
-                    found.rest.add(name);
-                    strange.merge(ending, 1, Integer::sum);
-                }
-            }
-        }
-        return found;
+    ByContent byContent(FileSystem files, Location folder, Checkpoint checkpoint) {
+        Map<String, Integer> strange = checkpoint.once(HashMap::new);
+        Predicate<String> worthALook = name -> InputKind.of(name) == InputKind.OTHER
+                && !PREVIEWS.contains(InputKind.ending(name))
+                && strange.getOrDefault(InputKind.ending(name), 0) < LOOKED_INTO;
+        Supplier<ByContent> none = () -> new ByContent(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        return checkpoint.loop(
+                "groups of files identified", Lists.partition(others, Parallel.REQUESTS), none, (found, names) -> {
+                    Map<String, InputKind> kinds = new ConcurrentHashMap<>();
+                    Parallel.forEach(
+                            folder,
+                            names.stream().filter(worthALook).toList(),
+                            name -> kinds.put(name, InputKind.ofContent(files, folder.resolve(name))));
+                    for (String name : names) {
+                        switch (worthALook.test(name) ? kinds.getOrDefault(name, InputKind.OTHER) : InputKind.OTHER) {
+                            case PICTURE -> found.pictures.add(name);
+                            case VIDEO -> found.videos.add(name);
+                            default -> {
+                                found.rest.add(name);
+                                strange.merge(InputKind.ending(name), 1, Integer::sum);
+                            }
+                        }
+                    }
+                });
     }
 }

@@ -1,15 +1,25 @@
 package io.flowcut.activities.video.input;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,34 +36,47 @@ final class FolderScan {
     /** Files that a warning names. */
     private static final int NAMED = 5;
 
+    /** Of the folders with more entries than this, only one is listed at a time, since each may fill much of the heap. */
+    private static final int LARGE_FOLDER = 5000;
+
     private static final Set<String> FRAME_FOLDERS = Set.of("frames", "jpegimages");
     private static final Set<String> MASK_FOLDERS = Set.of(
             "masks", "mask", "annotations", "annotations_unsupervised", "imagesets", "groundtruth", "gt", "labels");
 
     private final FileSystem files;
-    private final BiConsumer<Location, String> found;
+    private final Location input;
+    private final Checkpoint checkpoint;
+    private final ReentrantLock largeFolder = new ReentrantLock();
+    private final List<Found> found;
     private final Deque<String> above = new ArrayDeque<>();
     /**
      * Videos whose names have unusual endings, and folders of unusual images: they come after all others, whose numbers in
      * annotations.json must not depend on them.
      */
-    private final List<Runnable> later = new ArrayList<>();
+    private final List<Found> later;
 
-    private int videos;
+    /** @param identity is the same however the folder is reached */
+    private record Listed(String identity, FolderListing listing) {}
 
-    /** @param found told of each video's path and the name to derive its id from */
-    FolderScan(FileSystem files, BiConsumer<Location, String> found) {
+    FolderScan(FileSystem files, Location input, Checkpoint checkpoint) {
         this.files = files;
-        this.found = found;
+        this.input = input;
+        this.checkpoint = checkpoint;
+        found = checkpoint.once(ArrayList::new);
+        later = checkpoint.once(ArrayList::new);
     }
 
     /** @throws FlowCutException of type BadInput when there is no video in it, or a folder mixes frames with videos */
-    void scan(Location folder) {
-        visit(folder);
-        later.forEach(Runnable::run);
-        if (videos == 0) {
-            throw FlowCutException.badInput(folder, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
+    List<Found> scan() {
+        checkpoint.once(() -> list(input)).ifPresent(listed -> visit(input, listed));
+        if (videos() == 0) {
+            throw FlowCutException.badInput(input, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
         }
+        return Stream.concat(found.stream(), later.stream()).toList();
+    }
+
+    private int videos() {
+        return found.size() + later.size();
     }
 
     /** The name that a video in this folder is called by; a folder called frames takes that of the folder above. */
@@ -71,32 +94,59 @@ final class FolderScan {
         return named;
     }
 
-    private void visit(Location folder) {
+    /** Empty for a folder that is not searched. Several threads may call it at a time. */
+    private Optional<Listed> list(Location folder) {
         // On a disk the stamp tells a folder however it is reached.
-        String stamp = files.stat(folder).map(FileSystem.Entry::stamp).orElse("");
+        String stamp = folder.path()
+                .flatMap(path -> files.stat(folder))
+                .map(FileSystem.Entry::stamp)
+                .orElse("");
         String real = stamp.isEmpty() ? folder.uri() : stamp;
         if (above.contains(real)) {
             LOG.warn("{}: leads back to a folder above it and is not followed", folder);
-            return;
+            return Optional.empty();
         }
         if (above.size() >= MAX_DEPTH) {
             LOG.warn("{}: more than {} folders deep, not searched for videos", folder, MAX_DEPTH);
-            return;
+            return Optional.empty();
         }
-        above.push(real);
-        FolderListing listing = FolderListing.of(files, folder);
+        FolderListing listing = listing(folder);
+        if (!listing.pictures().isEmpty()) {
+            checkNotMixed(folder, listing);
+        }
+        return Optional.of(new Listed(real, listing));
+    }
+
+    private FolderListing listing(Location folder) {
+        List<FileSystem.Entry> entries = new ArrayList<>();
+        try {
+            files.list(folder, entry -> {
+                entries.add(entry);
+                if (entries.size() == LARGE_FOLDER) {
+                    largeFolder.lock();
+                }
+            });
+            return FolderListing.of(files, folder, entries).withFirstFrameOnly();
+        } finally {
+            if (largeFolder.isHeldByCurrentThread()) {
+                largeFolder.unlock();
+            }
+        }
+    }
+
+    private void visit(Location folder, Listed listed) {
+        above.push(listed.identity());
+        FolderListing listing = listed.listing();
         if (!listing.masks().isEmpty()) {
             LOG.warn("{}: taken for masks, and not for frames: {}", folder, FolderListing.some(listing.masks(), NAMED));
         }
-        int before = videos;
+        int before = checkpoint.once(this::videos);
         if (!listing.pictures().isEmpty()) {
-            checkNotMixed(folder, listing);
-            videos++;
-            found.accept(folder, nameOf(folder));
+            found.add(Found.at(folder, nameOf(folder), input));
             warnOfRest(folder, listing.others());
         } else {
             visitMany(folder, listing);
-            if (videos == before && above.size() > 1 && !listing.outputs()) {
+            if (videos() == before && above.size() > 1 && !listing.outputs()) {
                 LOG.warn("{}: no frames and no video in this folder", folder);
             }
         }
@@ -104,7 +154,7 @@ final class FolderScan {
     }
 
     private void visitMany(Location folder, FolderListing listing) {
-        FolderListing.ByContent others = listing.byContent(files, folder);
+        FolderListing.ByContent others = listing.byContent(files, folder, checkpoint);
         boolean hasFrames =
                 !others.pictures().isEmpty() || listing.folders().stream().anyMatch(FolderScan::isFrameFolder);
         List<String> members = new ArrayList<>(listing.videos());
@@ -117,39 +167,49 @@ final class FolderScan {
             }
         }
         members.sort(new NaturalOrder());
-        Set<String> videoFiles = Set.copyOf(listing.videos());
-        int before = videos;
-        for (String name : members) {
-            Location member = folder.resolve(name);
-            if (videoFiles.contains(name)) {
-                videos++;
-                found.accept(member, Location.stem(name));
-            } else {
-                visit(member);
-            }
-        }
+
+        int before = checkpoint.once(this::videos);
+        visitMembers(folder, members, Set.copyOf(listing.videos()));
         List<String> rest = new ArrayList<>(others.rest());
-        StackSets sets = new StackSets(files);
-        for (String name : others.videos()) {
+        StackSets sets = new StackSets(files, checkpoint);
+        checkpoint.forEach("videos found", others.videos(), name -> {
             if (sets.isNew(folder.resolve(name))) {
-                addLater(folder.resolve(name), Location.stem(name));
+                later.add(Found.at(folder.resolve(name), Location.stem(name), input));
             }
-        }
-        if (videos == before && !others.pictures().isEmpty()) {
-            addLater(folder, nameOf(folder));
+        });
+        if (videos() == before && !others.pictures().isEmpty()) {
+            later.add(Found.at(folder, nameOf(folder), input));
         } else {
             rest.addAll(others.pictures());
         }
         rest.removeIf(name -> sets.has(folder.resolve(name)));
         // Among exports lie files that nobody takes for a video.
-        if (!listing.outputs() || videos > before) {
+        if (!listing.outputs() || videos() > before) {
             warnOfRest(folder, rest);
         }
     }
 
-    private void addLater(Location video, String name) {
-        videos++;
-        later.add(() -> found.accept(video, name));
+    /** In S3 each folder takes a request, so the next ones are listed together. */
+    private void visitMembers(Location folder, List<String> members, Set<String> videoFiles) {
+        Supplier<Map<String, Optional<Listed>>> none = HashMap::new;
+        checkpoint.loop("files and folders searched", members.size(), none, (ahead, i) -> {
+            String name = members.get(i);
+            Location member = folder.resolve(name);
+            if (videoFiles.contains(name)) {
+                found.add(Found.at(member, Location.stem(name), input));
+                return;
+            }
+            if (!ahead.containsKey(name)) {
+                List<String> next = members.subList(i, members.size()).stream()
+                        .filter(one -> !videoFiles.contains(one))
+                        .limit(Parallel.REQUESTS)
+                        .toList();
+                Map<String, Optional<Listed>> shared = Collections.synchronizedMap(ahead);
+                Parallel.forEach(folder, next, one -> shared.put(one, list(folder.resolve(one))));
+            }
+            Objects.requireNonNull(ahead.get(name)).ifPresent(listed -> visit(member, listed));
+            ahead.remove(name);
+        });
     }
 
     private static void warnOfRest(Location folder, List<String> names) {
@@ -168,7 +228,7 @@ final class FolderScan {
             if (isMaskFolder(name)) {
                 continue;
             }
-            FolderListing inner = FolderListing.of(files, folder.resolve(name));
+            FolderListing inner = listing(folder.resolve(name));
             if (!inner.pictures().isEmpty() || !inner.videos().isEmpty()) {
                 String rule = "a folder must hold one video's frames or several videos";
                 throw FlowCutException.badInput(folder, holds + "a folder with more (" + name + "); " + rule);

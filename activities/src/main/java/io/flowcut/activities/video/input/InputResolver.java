@@ -1,5 +1,7 @@
 package io.flowcut.activities.video.input;
 
+import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Redaction;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 
 /**
  * Finds the videos that inputs name. An input is a folder of jpg/jpeg/png frames, a video file, a folder of such folders
@@ -25,14 +26,13 @@ import java.util.function.IntConsumer;
 public final class InputResolver {
     private final Storage storage;
     private final FootageConfig footage;
-    private final StackSets sets;
+
     private final Map<String, String> prompts = new HashMap<>();
 
     /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
         this.footage = footage;
         this.storage = storage;
-        sets = new StackSets(storage.files());
     }
 
     /**
@@ -40,23 +40,17 @@ public final class InputResolver {
      *
      * @param inputs paths, {@code file:} URIs or {@code s3://bucket/key}
      * @param known the ids that videos have in the output folder; the new ones are added
-     * @param progress is told how many videos were found so far
      * @throws FlowCutException of type BadInput that names the input and what was looked for
      */
-    public List<VideoSource> resolve(List<String> inputs, KnownVideos known, IntConsumer progress) {
+    public List<VideoSource> resolve(List<String> inputs, KnownVideos known, StepProgress progress) {
         if (inputs.isEmpty()) {
             throw FlowCutException.badInput("inputs", "none given; looked for " + InputKind.LOOKED_FOR);
         }
-        List<Found> found = new ArrayList<>();
+
         Choices choices = new Choices(storage, footage);
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
-        ManifestReader manifests = new ManifestReader(storage, choices);
-        for (String input : inputs) {
-            resolveOne(input, manifests, video -> {
-                found.add(video);
-                progress.accept(found.size());
-            });
-        }
+        List<Found> found = Checkpoint.withinTask(
+                storage.artifacts(), "inputs " + inputs, progress, checkpoint -> find(inputs, choices, checkpoint));
         List<VideoSource> videos = new ArrayList<>();
         for (String id : new VideoIds(found, known).assign()) {
             Found video = found.get(videos.size());
@@ -74,7 +68,18 @@ public final class InputResolver {
         return prompts;
     }
 
-    private void resolveOne(String input, ManifestReader manifests, Consumer<Found> sink) {
+    private List<Found> find(List<String> inputs, Choices choices, Checkpoint checkpoint) {
+        ManifestReader manifests = new ManifestReader(storage, choices, checkpoint);
+        StackSets sets = new StackSets(storage.files(), checkpoint);
+        return checkpoint.loop(
+                "inputs searched",
+                inputs,
+                ArrayList::new,
+                (found, input) -> resolveOne(input, manifests, sets, found::add, checkpoint));
+    }
+
+    private void resolveOne(
+            String input, ManifestReader manifests, StackSets sets, Consumer<Found> sink, Checkpoint checkpoint) {
         String shown = Redaction.of(input.isBlank() ? "input" : input);
         Location place = Location.of(input, shown);
         FileSystem.Entry entry = storage.files()
@@ -82,7 +87,7 @@ public final class InputResolver {
                 .orElseThrow(() ->
                         FlowCutException.badInput(shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
         if (entry.folder()) {
-            new FolderScan(storage.files(), (video, name) -> sink.accept(Found.at(video, name, place))).scan(place);
+            new FolderScan(storage.files(), place, checkpoint).scan().forEach(sink);
             return;
         }
         // A shell's pattern names all files of a set.

@@ -1,7 +1,6 @@
 package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.FileCursor;
@@ -26,20 +25,9 @@ record DividedProbe(FileProbe file) {
 
     /** The number of parts; 0 for a file that is short, or whose packets do not tell its frames. */
     int divide() {
-        Optional<FileProbe.Frames> packets = packets().or(() -> {
-            Optional<FileProbe.Frames> listed = file.listIfLongerThan(Survey.SECTION);
-            listed.ifPresent(frames -> StoredJson.keep(file.cache().store(), packetsKey(), frames));
-            return listed;
-        });
-        return packets.map(frames -> 1 + decodingParts(frames)).orElse(0);
-    }
-
-    private Optional<FileProbe.Frames> packets() {
-        return StoredJson.find(file.cache().store(), packetsKey(), FileProbe.Frames.class);
-    }
-
-    private String packetsKey() {
-        return file.cache().key("packets");
+        return file.listIfLongerThan(Survey.SECTION)
+                .map(frames -> 1 + decodingParts(frames))
+                .orElse(0);
     }
 
     private static int sections(FileProbe.Frames frames) {
@@ -54,7 +42,7 @@ record DividedProbe(FileProbe file) {
         if (part == 0) {
             file.rememberedDigest();
         } else {
-            packets().ifPresent(frames -> {
+            file.listed().ifPresent(frames -> {
                 int parts = decodingParts(frames);
                 decode(frames, sections(frames) * (part - 1) / parts, sections(frames) * part / parts);
             });

@@ -1,10 +1,12 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
@@ -23,16 +25,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import org.bytedeco.ffmpeg.avcodec.AVPacket;
-import org.bytedeco.ffmpeg.global.avcodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,36 +149,27 @@ public record FileProbe(
     }
 
     /**
-     * A frame for each packet, in the order of their time stamps; empty where these do not tell the frames.
+     * The frames by their packets; empty where these do not tell them. Those of a large file are stored.
      *
      * @param first time stamp of the first frame that can be decoded
      */
     private Optional<Frames> list(VideoBytes bytes, long first) {
-        LongStream.Builder shown = LongStream.builder();
-        Set<Long> keys = new HashSet<>();
-        StepProgress listed = progress.tally("frames listed");
-        AVPacket packet = avcodec.av_packet_alloc();
-        try (VideoContainer container = container(bytes)) {
-            while (container.read(packet)) {
-                long timestamp = packet.pts();
-                int flags = packet.flags();
-                avcodec.av_packet_unref(packet);
-                boolean repeatedKey = (flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp);
-                if (timestamp == Long.MIN_VALUE || (flags & avcodec.AV_PKT_FLAG_CORRUPT) != 0 || repeatedKey) {
-                    return Optional.empty();
-                }
-                if (timestamp >= first && (flags & avcodec.AV_PKT_FLAG_DISCARD) == 0) {
-                    shown.add(timestamp);
-                }
-                listed.finished(0);
-            }
-        } finally {
-            avcodec.av_packet_free(packet);
+        boolean resumes = cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE;
+        try (PacketListing listing = new PacketListing(() -> container(bytes), first)) {
+            return Optional.of(Checkpoint.remembered(
+                            cache.store(), packetsKey(), resumes, Frames.class, progress, listing::process))
+                    .filter(frames -> frames.timestamps().length > 0);
         }
-        long[] sorted = shown.build().sorted().toArray();
-        IntStream keyFrames = IntStream.range(0, sorted.length).filter(i -> keys.contains(sorted[i]));
-        return Optional.of(new Frames(sorted, keyFrames.toArray(), List.of()))
-                .filter(frames -> sorted.length > 0 && sorted[0] == first && frames.rise());
+    }
+
+    /** What {@link #listIfLongerThan} has stored. */
+    Optional<Frames> listed() {
+        return StoredJson.find(cache.store(), packetsKey(), Frames.class)
+                .filter(frames -> frames.timestamps().length > 0);
+    }
+
+    private String packetsKey() {
+        return cache.ofFile(entry).key("listed packets");
     }
 
     /** The times of the frames where their stamps are none, as {@link VideoIndex.File} has them. */

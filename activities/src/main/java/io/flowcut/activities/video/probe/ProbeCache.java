@@ -52,18 +52,21 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
 
     /** What was found out, if it is remembered and its indices are still in the store. */
     Optional<VideoInfo> find(VideoSource source) {
-        Optional<ArtifactRef> index = store.find(key(INDEX));
-        Optional<ArtifactRef> distinct = store.find(key(DISTINCT));
-        return StoredJson.find(store, key, Probed.class)
-                .filter(probed -> index.isPresent() && (distinct.isPresent() || probed.viewDigest() == null))
-                .map(probed -> probed.info(source, index.get(), distinct));
+        return StoredJson.find(store, key, Probed.class).flatMap(probed -> {
+            Optional<ArtifactRef> distinct = probed.viewDigest() == null ? Optional.empty() : store.find(key(DISTINCT));
+            return store.find(key(INDEX))
+                    .filter(index -> distinct.isPresent() || probed.viewDigest() == null)
+                    .map(index -> probed.info(source, index, distinct));
+        });
     }
 
     void remember(Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct) {
         if (settled) {
-            store.link(key(INDEX), index);
-            distinct.ifPresent(found -> store.link(key(DISTINCT), found));
-            StoredJson.keep(store, key, probed);
+            // The order does not matter, since a result counts only with its indices.
+            store.together(
+                    () -> store.link(key(INDEX), index),
+                    () -> distinct.ifPresent(found -> store.link(key(DISTINCT), found)),
+                    () -> StoredJson.keep(store, key, probed));
         }
     }
 

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public record VideoProber(Storage storage, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(VideoProber.class);
+    /** Attempts after which the probe does without being divided. */
     private static final int MOST_LISTINGS = 3;
 
     public VideoProber(Storage storage) {
@@ -143,7 +144,7 @@ public record VideoProber(Storage storage, Clock clock) {
 
     /** The number of parts that several workers can do ahead of {@link #probe}, as {@link DividedProbe} describes; 0 where there are none. */
     public int divide(VideoSource source, StepProgress progress) {
-        // Listing the packets cannot resume. Where workers do not live long enough for it, the probe does without.
+        // A listing that is lost again and again may be of a file that cannot seek, and so never end.
         return progress.attempt() > MOST_LISTINGS
                 ? 0
                 : divisible(source, progress).map(DividedProbe::divide).orElse(0);

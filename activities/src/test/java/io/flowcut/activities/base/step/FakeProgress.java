@@ -30,4 +30,9 @@ public final class FakeProgress implements StepProgress {
     public int attempt() {
         return attempt;
     }
+
+    @Override
+    public String task() {
+        return "task";
+    }
 }

@@ -34,4 +34,29 @@ public final class Preemptions {
             }
         });
     }
+
+    /** The same where each worker is drained at its first report of some work, such as "parts written". */
+    public static <T> T surviveEach(String work, Function<StepProgress, T> step) {
+        return survive(
+                1,
+                worker -> step.apply(new StepProgress() {
+                    @Override
+                    public void finished(int frames) {}
+
+                    @Override
+                    public StepProgress counting(String what, long total) {
+                        return what.startsWith(work) ? worker : this;
+                    }
+
+                    @Override
+                    public int attempt() {
+                        return worker.attempt();
+                    }
+
+                    @Override
+                    public String task() {
+                        return worker.task();
+                    }
+                }));
+    }
 }

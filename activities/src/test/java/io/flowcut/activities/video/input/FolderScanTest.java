@@ -2,6 +2,9 @@ package io.flowcut.activities.video.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.step.Preemptions;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -13,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +81,31 @@ class FolderScanTest {
         OutputFolder yolo = OutputFolder.ofExports(folder.resolve("yolo"));
         yolo.write("images/train/clip_0.png", Files.readAllBytes(frame("x/0.png")));
         assertThat(ids()).containsExactly("clip", "x");
+    }
+
+    @Test
+    void workersThatEachLookAtOneEntryFindTheSameVideos() throws Exception {
+        for (int number = 0; number < 40; number++) {
+            frame("in/day/" + number + "/0.png");
+        }
+        frame("in/bmp/0.bmp");
+        frame("in/poster.bmp");
+        TestVideo.h264("mpegts", 96, 64).write(folder.resolve("in/00001.MTS"), 3);
+        TestVideo.h264("mp4", 96, 64).write(folder.resolve("in/clip.mp4"), 3);
+        Files.writeString(folder.resolve("list.jsonl"), """
+        {"video_id": "a", "uri": "in/day/0", "frames": ["0.png"]}
+
+        {"video_id": "b", "uri": "in/clip.mp4", "footage": {"start": "1", "region": "0,0,50,50"}}
+        """);
+        Files.writeString(folder.resolve("table.csv"), "video_id,uri\nc,in/day/1\nd,in/day/2\n");
+        List<String> inputs = Stream.of("list.jsonl", "table.csv", "in")
+                .map(name -> folder.resolve(name).toString())
+                .toList();
+        Storage storage = new LocalStorage(new MemoryStore());
+        Function<StepProgress, List<VideoSource>> search = progress ->
+                new InputResolver(storage, FootageConfig.DEFAULT).resolve(inputs, new KnownVideos(), progress);
+
+        assertThat(Preemptions.survive(1, search)).hasSize(47).isEqualTo(search.apply(done -> {}));
     }
 
     private Path frame(String name) throws IOException {
