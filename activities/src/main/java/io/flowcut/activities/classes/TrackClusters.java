@@ -53,7 +53,7 @@ public record TrackClusters(ArtifactStore store) {
         }
         Classifier classifier = new Classifier(centres, 0, -1);
         ArtifactRef stored = StoredJson.write(store, classifier);
-        TrackNaming naming = new TrackNaming(store, config);
+        TrackNaming naming = new TrackNaming(store, config, checkpoint.progress());
         return new Outcomes(store)
                 .replace(recorded, video -> Optional.of(naming.cluster(video, classifier, stored)), checkpoint);
     }

@@ -1,8 +1,10 @@
 package io.flowcut.activities.classes;
 
 import com.google.common.collect.Lists;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,14 +45,17 @@ public final class TrackEmbeddings {
     /** Tracks whose crops are cut in one pass through the video, and embedded together: the most that a kill costs. */
     public static final int BATCH = 16;
 
+    /** Embeddings that are looked up or fetched at a time. */
+    private static final int LOOKED_UP = 256;
+
     private final ArtifactStore store;
     private final Encoder encoder;
     private final List<Keyed> tracks;
 
     private record Keyed(StepKey key, List<TrackMask> views) {}
 
-    public TrackEmbeddings(ArtifactStore store, VideoResult video, Encoder encoder) {
-        this(store, video.info(), views(store, video), encoder);
+    public TrackEmbeddings(ArtifactStore store, VideoResult video, Encoder encoder, StepProgress progress) {
+        this(store, video.info(), views(store, video, progress), encoder);
     }
 
     /** @param tracks the {@link #views(List)} of some tracks of the video */
@@ -68,10 +74,16 @@ public final class TrackEmbeddings {
         }
     }
 
-    private static List<List<TrackMask>> views(ArtifactStore store, VideoResult video) {
-        List<List<TrackMask>> views = new ArrayList<>();
-        VideoTracks.forEach(store, video, done -> {}, track -> views.add(views(track.masks())));
-        return views;
+    private record Views(List<List<TrackMask>> tracks) {}
+
+    private static List<List<TrackMask>> views(ArtifactStore store, VideoResult video, StepProgress progress) {
+        String key =
+                StepKey.of("views of tracks", VERSION).input(video.tracks()).hex();
+        boolean resumes = video.info().view().frames() >= Checkpoint.WORTHWHILE;
+        Function<Checkpoint, Views> choose = checkpoint -> new Views(VideoTracks.summarise(
+                store, video.tracks(), checkpoint, ArrayList::new, (all, track) -> all.add(views(track.masks()))));
+        return Checkpoint.remembered(store, key, resumes, Views.class, progress, choose)
+                .tracks();
     }
 
     /** The largest mask of each half of a track, where least of the object is hidden. */
@@ -89,7 +101,14 @@ public final class TrackEmbeddings {
     }
 
     private Stream<Keyed> missing() {
-        return tracks.stream().filter(track -> !store.has(track.key().hex()));
+        return Lists.partition(tracks, LOOKED_UP).stream().flatMap(some -> {
+            Map<String, ArtifactRef> found = lookUp(some);
+            return some.stream().filter(track -> !found.containsKey(track.key().hex()));
+        });
+    }
+
+    private Map<String, ArtifactRef> lookUp(List<Keyed> some) {
+        return store.findAll(ComputedList.of(some, track -> track.key().hex()));
     }
 
     /** Computes and stores those that are missing. */
@@ -135,15 +154,24 @@ public final class TrackEmbeddings {
 
     /** The stored embeddings, in the order of the tracks. */
     public List<Embedding> read() {
-        return stored().stream()
-                .map(track -> StoredJson.read(store, track, Embedding.class))
-                .toList();
+        List<Embedding> embeddings = new ArrayList<>();
+        for (List<ArtifactRef> some : Lists.partition(stored(), LOOKED_UP)) {
+            store.prefetch(some);
+            some.forEach(track -> embeddings.add(StoredJson.read(store, track, Embedding.class)));
+        }
+        return embeddings;
     }
 
     /** Where each lies, in the order of the tracks. */
     List<ArtifactRef> stored() {
-        return tracks.stream()
-                .map(track -> StoredJson.require(store, track.key()))
-                .toList();
+        List<ArtifactRef> stored = new ArrayList<>();
+        for (List<Keyed> some : Lists.partition(tracks, LOOKED_UP)) {
+            Map<String, ArtifactRef> found = lookUp(some);
+            for (Keyed track : some) {
+                ArtifactRef embedding = found.get(track.key().hex());
+                stored.add(embedding == null ? StoredJson.require(store, track.key()) : embedding);
+            }
+        }
+        return stored;
     }
 }

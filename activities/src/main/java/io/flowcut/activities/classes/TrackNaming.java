@@ -1,6 +1,8 @@
 package io.flowcut.activities.classes;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.SharedTime;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Sha256;
@@ -10,6 +12,7 @@ import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.Lineage;
+import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.track.VideoTracks;
@@ -25,7 +28,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Gives the tracks of a video their classes from stored embeddings, and leaves out those that have none. It runs no network. */
-public record TrackNaming(ArtifactStore store, PipelineConfig config) {
+public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgress progress) {
 
     private static final String STEP = "classes";
 
@@ -53,7 +56,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
     public VideoResult process(VideoResult video, Encoder encoder) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             ClassEmbeddings classes = new ClassEmbeddings(store, config.classes(), encoder);
-            TrackEmbeddings tracks = new TrackEmbeddings(store, video, encoder);
+            TrackEmbeddings tracks = new TrackEmbeddings(store, video, encoder, progress);
             List<ArtifactRef> sources = new ArrayList<>(List.of(video.tracks(), classes.definitions()));
             sources.addAll(classes.stored());
             sources.addAll(tracks.stored());
@@ -109,7 +112,16 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
     }
 
     private ArtifactRef compute(StepKey key, VideoResult video, List<Embedding> embeddings, Classifier classifier) {
-        List<Track> found = VideoTracks.read(store, video).tracks();
+        boolean resumes = video.info().view().frames() >= Checkpoint.WORTHWHILE;
+        // A short video is named in one go, so that a stop finds the clustering between two videos, where it can save.
+        StepProgress shown = resumes ? progress : done -> {};
+        return Checkpoint.run(
+                store, key.hex(), resumes, shown, checkpoint -> name(key, video, embeddings, classifier, checkpoint));
+    }
+
+    private ArtifactRef name(
+            StepKey key, VideoResult video, List<Embedding> embeddings, Classifier classifier, Checkpoint checkpoint) {
+        List<Track> found = VideoTracks.read(store, video.tracks(), MaskSpill.of(checkpoint), checkpoint);
         List<Track> tracks = new ArrayList<>();
         List<Embedding> kept = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
@@ -126,7 +138,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
             }
         }
         VideoResult replaced = VideoTracks.replace(
-                store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty());
+                store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty(), checkpoint);
         ArtifactRef stored = JsonLines.store(store, kept);
         List<ArtifactRef> parts = List.of(replaced.tracks(), replaced.segments(), stored);
         for (int i = 0; i < parts.size(); i++) {
@@ -151,9 +163,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config) {
             return result;
         }
         // The doubtful tracks may be those that are none of the classes.
-        List<Track> found = VideoTracks.read(store, video).tracks();
-        return result.withDoubts(Doubts.afterChange(
-                video.info(), found, VideoTracks.read(store, result).tracks(), store));
+        return result.withDoubts(Doubts.afterChange(video.info(), video.tracks(), result.tracks(), store, progress));
     }
 
     private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, SharedTime.Share time) {

@@ -43,7 +43,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
         return VideoSteps.call(request.video().info(), progress -> {
             try (Encoder encoder = encoders.apply(config)) {
                 return new ClassEmbeddings(store, config, encoder).areStored()
-                        && new TrackEmbeddings(store, request.video(), encoder).areStored();
+                        && new TrackEmbeddings(store, request.video(), encoder, progress).areStored();
             }
         });
     }
@@ -59,7 +59,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
                     new ClassEmbeddings(store, config, encoder)
                             .compute(progress.tally("classes and examples embedded"));
                 }
-                TrackEmbeddings tracks = new TrackEmbeddings(store, request.video(), encoder);
+                TrackEmbeddings tracks = new TrackEmbeddings(store, request.video(), encoder, progress);
                 int frames = info.view().frames();
                 int reused = request.video().trackCount() > 0 && tracks.areStored() ? frames : 0;
                 tracks.compute(() -> videos.apply(info), progress.tally("frames and batches of tracks embedded"));
@@ -72,14 +72,14 @@ public final class ClassActivitiesImpl implements ClassActivities {
     public VideoResult nameTracks(NamingRequest request) {
         return VideoSteps.call(request.video().info(), progress -> {
             try (Encoder encoder = encoders.apply(request.config().classes())) {
-                return new TrackNaming(store, request.config()).process(request.video(), encoder);
+                return new TrackNaming(store, request.config(), progress).process(request.video(), encoder);
             }
         });
     }
 
     @Override
     public ArtifactRef clusterTracks(ClusterRequest request) {
-        return ActivityBoundary.call(progress -> new TrackClusters(store)
-                .process(request.outcomes(), request.config(), progress.tally("passes over videos")));
+        return ActivityBoundary.call(
+                progress -> new TrackClusters(store).process(request.outcomes(), request.config(), progress));
     }
 }

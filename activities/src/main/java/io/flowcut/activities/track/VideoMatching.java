@@ -198,10 +198,9 @@ public record VideoMatching(ArtifactStore store) {
     }
 
     private Found commit(ArtifactRef kept, List<Track> tracks, SpilledJsonLines segments, Checkpoint checkpoint) {
-        SpilledJsonLines lines = checkpoint.loop(
-                "tracks written", tracks, () -> new SpilledJsonLines(checkpoint.spill()), SpilledJsonLines::write);
+
         Counts counts = new Counts(VideoTracks.countMasks(tracks), tracks.size(), segments.count());
-        return new Found(kept, lines.commit(store), segments.commit(store), counts);
+        return new Found(kept, VideoTracks.write(store, tracks, checkpoint), segments.commit(store), counts);
     }
 
     private Found keep(String key, Found made) {

@@ -8,6 +8,8 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.SignOfLife;
+import io.flowcut.activities.base.storage.SpilledJsonLines;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.video.View;
@@ -43,7 +45,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
 
     /** The tracks that were found in a video. Those of a long one take space in the scratch folder for as long as they are referred to. */
     public static VideoTracks read(ArtifactStore store, VideoResult video) {
-        return read(store, video, new MaskSpill(store.spills(), () -> {}));
+        return read(store, video, new MaskSpill(store.spills(), SignOfLife::give));
     }
 
     /** The same, for as long as a spill is open. */
@@ -51,7 +53,8 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         return of(video.info(), read(store, video.tracks(), spill, Checkpoint.none()));
     }
 
-    static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill, Checkpoint checkpoint) {
+    /** The same for a step that resumes with the next track. The spill is that of its checkpoint. */
+    public static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill, Checkpoint checkpoint) {
         return checkpoint.loopFrom(
                 READ, first -> open(store, stored, spill, first).stream(), ArrayList::new, List::add);
     }
@@ -111,12 +114,38 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
             List<Track> tracks,
             MatchingConfig matching,
             Optional<Naming> naming) {
-        VideoInfo info = video.info();
-        try (JsonLines segments = new JsonLines(store)) {
-            SegmentBuilder.build(of(info, tracks), View.of(info, store), video.shots(), matching, segments::write);
-            int masks = countMasks(tracks);
-            int count = segments.count();
-            return video.with(JsonLines.store(store, tracks), segments.commit(), masks, tracks.size(), count, naming);
+        Checkpoint none = Checkpoint.none();
+        try {
+            return replace(store, video, tracks, matching, naming, none);
+        } finally {
+            none.spill().close();
         }
+    }
+
+    /** The same as a part of a step that resumes. */
+    public static VideoResult replace(
+            ArtifactStore store,
+            VideoResult video,
+            List<Track> tracks,
+            MatchingConfig matching,
+            Optional<Naming> naming,
+            Checkpoint checkpoint) {
+        VideoInfo info = video.info();
+        SpilledJsonLines segments = checkpoint.once(() -> new SpilledJsonLines(checkpoint.spill()));
+        SegmentBuilder.build(
+                of(info, tracks), View.of(info, store), video.shots(), matching, segments::write, checkpoint);
+        return video.with(
+                write(store, tracks, checkpoint),
+                segments.commit(store),
+                countMasks(tracks),
+                tracks.size(),
+                segments.count(),
+                naming);
+    }
+
+    static ArtifactRef write(ArtifactStore store, List<Track> tracks, Checkpoint checkpoint) {
+        return checkpoint
+                .loop("tracks written", tracks, () -> new SpilledJsonLines(checkpoint.spill()), SpilledJsonLines::write)
+                .commit(store);
     }
 }

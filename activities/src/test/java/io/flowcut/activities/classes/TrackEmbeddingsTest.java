@@ -3,8 +3,12 @@ package io.flowcut.activities.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.Preemptions;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.encoder.ObjectCrop;
@@ -14,22 +18,29 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.ModelUse;
+import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TrackEmbeddingsTest {
     private static final int SIDE = 64;
+    private static final Embedding EMBEDDING = Embedding.of(new float[] {1, 2});
+    private static final List<Track> THREE = List.of(track(1, 0, 9, 10, 9), track(2, 500, 20, 21), track(3, 900, 5));
 
     private final List<Integer> framesRead = new ArrayList<>();
     private int batchesLeft;
@@ -92,14 +103,22 @@ class TrackEmbeddingsTest {
     }
 
     private TrackEmbeddings of(ArtifactStore store, List<Track> tracks) {
+        return new TrackEmbeddings(store, video(store, tracks, 20), encoder, done -> {});
+    }
+
+    private static VideoResult video(ArtifactStore store, List<Track> tracks, int frames) {
         ArtifactRef stored = JsonLines.store(store, tracks);
         VideoInfo info = new VideoInfo(
-                new VideoSource("v", "file:/v", Optional.empty()), "0".repeat(64), 20, SIDE, SIDE, stored, List.of());
-        return new TrackEmbeddings(
-                store,
-                new VideoResult(
-                        info, stored, stored, stored, 0, tracks.size(), 0, List.of(), List.of(0), Optional.empty()),
-                encoder);
+                new VideoSource("v", "file:/v", Optional.empty()),
+                "0".repeat(64),
+                frames,
+                SIDE,
+                SIDE,
+                stored,
+                List.of());
+        ArtifactRef embeddings = JsonLines.store(store, Collections.nCopies(tracks.size(), EMBEDDING));
+        Optional<Naming> naming = Optional.of(new Naming("brightness", stored, embeddings, stored, 0));
+        return new VideoResult(info, stored, stored, stored, 0, tracks.size(), 0, List.of(), List.of(0), naming);
     }
 
     @Test
@@ -125,5 +144,38 @@ class TrackEmbeddingsTest {
 
         assertThat(framesRead).containsExactly(10, 13);
         assertThat(all.stored()).hasSize(early.size() + 1);
+    }
+
+    @Test
+    void theViewsOfALongVideoAreChosenByOneWorkerAfterAnotherAndOnlyOnce() {
+        MemoryStore store = new MemoryStore();
+        VideoResult video = video(store, THREE, Checkpoint.WORTHWHILE);
+        batchesLeft = 1;
+
+        Preemptions.survive(1, progress -> new TrackEmbeddings(store, video, encoder, progress))
+                .compute(this::frames, done -> {});
+
+        assertThat(framesRead).containsExactly(0, 1, 500, 501, 900);
+        store.drop(video.tracks());
+        assertThat(new TrackEmbeddings(store, video, encoder, done -> {}).read())
+                .hasSize(3);
+    }
+
+    @Test
+    void theTracksOfALongVideoAreNamedByOneWorkerAfterAnother() {
+        Classifier centres = new Classifier(List.of(new Classifier.Prototype("cat", true, EMBEDDING)), 0, -1);
+        BiFunction<ArtifactStore, StepProgress, VideoResult> name =
+                (store, progress) -> new TrackNaming(store, PipelineConfig.DEFAULT, progress)
+                        .cluster(video(store, THREE, Checkpoint.WORTHWHILE), centres, StoredJson.write(store, centres));
+        ArtifactStore store = new MemoryStore();
+
+        VideoResult resumed = Preemptions.surviveEach("tracks", progress -> name.apply(store, progress));
+
+        VideoResult undisturbed = name.apply(new MemoryStore(), done -> {});
+        assertThat(VideoTracks.read(store, resumed).tracks())
+                .extracting(Track::className)
+                .containsExactly("cat", "cat", "cat");
+        assertThat(List.of(resumed.tracks(), resumed.segments()))
+                .containsExactly(undisturbed.tracks(), undisturbed.segments());
     }
 }

@@ -293,4 +293,16 @@ class DoubtFinderTest {
         // In another order, the stored answer does not apply.
         assertThat(resumed).isEqualTo(doubts(STONE, STONE, WALKER));
     }
+
+    @Test
+    void theDoubtsAfterAChangeOfStoredTracksResumeToo() {
+        VideoInfo doubted = video.withDoubts(doubts(WALKER, STONE, STONE));
+        ArtifactRef before = JsonLines.store(store, List.of(WALKER, STONE, STONE));
+        ArtifactRef after = JsonLines.store(store, List.of(WALKER, STONE));
+
+        List<Doubt> resumed =
+                Preemptions.survive(1, progress -> Doubts.afterChange(doubted, before, after, store, progress));
+
+        assertThat(resumed).hasSize(1).isEqualTo(doubts(WALKER, STONE));
+    }
 }

@@ -88,7 +88,7 @@ public record FileProbe(
             Supplier<Frames> decoded = () -> new DecodingPass(decoder, survey, cache, progress).process(file, opener);
             Frames frames = decodes || decoder.container().isRaw()
                     ? decoded.get()
-                    : list(bytes, decoder.timestamp()).orElseGet(decoded);
+                    : list(bytes, decoder).orElseGet(decoded);
             int[] timeBase = decoder.container().timeBase();
             long[] times = times(bytes, decoder.container(), frames);
             Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
@@ -132,7 +132,7 @@ public record FileProbe(
             }
             decoder.size().check(entry.location().toString());
             LengthLimit.ofThisProcess().check(entry.location().toString(), declared, entry.size());
-            return list(bytes, decoder.timestamp()).filter(all -> all.timestamps().length > frames);
+            return list(bytes, decoder).filter(all -> all.timestamps().length > frames);
         }
     }
 
@@ -149,13 +149,15 @@ public record FileProbe(
     }
 
     /**
-     * The frames by their packets; empty where these do not tell them. Those of a large file are stored.
+     * The frames by their packets; empty where these do not tell them. Those of a long video are stored.
      *
-     * @param first time stamp of the first frame that can be decoded
+     * @param decoder holds the first frame that can be decoded
      */
-    private Optional<Frames> list(VideoBytes bytes, long first) {
-        boolean resumes = cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE;
-        try (PacketListing listing = new PacketListing(() -> container(bytes), first)) {
+    private Optional<Frames> list(VideoBytes bytes, VideoDecoder decoder) {
+        long declared = decoder.container().declaredFrames();
+        boolean mayBeLong = declared <= 0 || declared > Survey.SECTION;
+        boolean resumes = mayBeLong && cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE;
+        try (PacketListing listing = new PacketListing(() -> container(bytes), decoder.timestamp())) {
             return Optional.of(Checkpoint.remembered(
                             cache.store(), packetsKey(), resumes, Frames.class, progress, listing::process))
                     .filter(frames -> frames.timestamps().length > 0);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -105,5 +106,16 @@ class CheckpointTest {
         assertThatThrownBy(() -> new StateCodec().read(bytes.toByteArray(), ArrayList.class))
                 .isInstanceOf(KryoException.class)
                 .hasMessageContaining("may not hold a java.lang.StringBuilder");
+    }
+
+    @Test
+    void workOnAUsersFolderIsNotContinuedByTheFirstAttemptOfALaterRun() {
+        BiFunction<List<String>, StepProgress, List<String>> list = (names, progress) -> Checkpoint.withinTask(
+                store, "listing", progress, checkpoint -> checkpoint.loop("names", names, ArrayList::new, List::add));
+        assertThatThrownBy(() -> list.apply(List.of("old", "other"), Preemptions.drainedAfter(1, 1)))
+                .isInstanceOf(StepStoppedException.class);
+
+        assertThat(list.apply(List.of("new", "other"), new FakeProgress(1))).containsExactly("new", "other");
+        assertThat(store.reads()).isZero();
     }
 }
