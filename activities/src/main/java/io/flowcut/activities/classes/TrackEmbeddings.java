@@ -79,7 +79,7 @@ public final class TrackEmbeddings {
     private static List<List<TrackMask>> views(ArtifactStore store, VideoResult video, StepProgress progress) {
         String key =
                 StepKey.of("views of tracks", VERSION).input(video.tracks()).hex();
-        boolean resumes = video.info().view().frames() >= Checkpoint.WORTHWHILE;
+        boolean resumes = Checkpoint.isWorthwhile(video.info());
         Function<Checkpoint, Views> choose = checkpoint -> new Views(VideoTracks.summarise(
                 store, video.tracks(), checkpoint, ArrayList::new, (all, track) -> all.add(views(track.masks()))));
         return Checkpoint.remembered(store, key, resumes, Views.class, progress, choose)

@@ -112,7 +112,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
     }
 
     private ArtifactRef compute(StepKey key, VideoResult video, List<Embedding> embeddings, Classifier classifier) {
-        boolean resumes = video.info().view().frames() >= Checkpoint.WORTHWHILE;
+        boolean resumes = Checkpoint.isWorthwhile(video.info());
         // A short video is named in one go, so that a stop finds the clustering between two videos, where it can save.
         StepProgress shown = resumes ? progress : done -> {};
         return Checkpoint.run(

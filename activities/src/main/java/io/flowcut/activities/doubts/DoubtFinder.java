@@ -43,7 +43,7 @@ public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, Ste
                 .input(Json.text(List.of(method, seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
                 .input(ObjectCount.identity(config.fixed().count(), video.view()))
                 .hex();
-        boolean resumes = video.view().frames() >= Checkpoint.WORTHWHILE;
+        boolean resumes = Checkpoint.isWorthwhile(video);
         Supplier<Doubt[]> compute = () ->
                 Checkpoint.run(host.store(), key, resumes, progress, checkpoint -> compute(tracks, method, checkpoint));
         return List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, compute));

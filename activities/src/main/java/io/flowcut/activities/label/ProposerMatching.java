@@ -79,7 +79,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
 
     private boolean hasUnnamed(ArtifactRef tracks) {
         String key = StepKey.of("unnamed tracks", 1).input(tracks).hex();
-        boolean resumes = video.view().frames() >= Checkpoint.WORTHWHILE;
+        boolean resumes = Checkpoint.isWorthwhile(video);
         return Checkpoint.remembered(host.store(), key, resumes, Boolean.class, progress, checkpoint -> {
             Set<String> used = VideoTracks.summarise(
                     host.store(), tracks, checkpoint, HashSet::new, (names, track) -> names.add(track.className()));

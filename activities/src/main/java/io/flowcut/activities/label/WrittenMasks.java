@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** What lies in {@code masks/} of an output folder, counted for each video. Another attempt goes on with the next videos. */
 public final class WrittenMasks {
@@ -36,19 +37,23 @@ public final class WrittenMasks {
                     "groups of folders counted",
                     Lists.partition(videos, Parallel.REQUESTS),
                     HashMap::new,
-                    (all, next) -> {
-                        Map<String, Folder> shared = Collections.synchronizedMap(all);
-                        Parallel.forEach(
-                                masks,
-                                next,
-                                video -> files.walk(masks.resolve(video), file -> {
-                                    counted.finished(0);
-                                    if (file.location().name().endsWith(".png")) {
-                                        shared.merge(video, new Folder(1, file.modified()), Folder::plus);
-                                    }
-                                }));
-                    });
+                    (all, next) -> all.putAll(countFiles(files, masks, next, counted)));
         });
+    }
+
+    private static Map<String, Folder> countFiles(
+            FileSystem files, Location masks, List<String> videos, StepProgress counted) {
+        Map<String, Folder> found = new ConcurrentHashMap<>();
+        Parallel.forEach(
+                masks,
+                videos,
+                video -> files.walk(masks.resolve(video), file -> {
+                    counted.finished(0);
+                    if (file.location().name().endsWith(".png")) {
+                        found.merge(video, new Folder(1, file.modified()), Folder::plus);
+                    }
+                }));
+        return found;
     }
 
     private static List<String> foldersIn(FileSystem files, Location masks) {

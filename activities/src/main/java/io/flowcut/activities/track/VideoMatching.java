@@ -168,7 +168,7 @@ public record VideoMatching(ArtifactStore store) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             Optional<Found> known = find(key);
             int frames = video.view().frames();
-            boolean resumes = frames >= Checkpoint.WORTHWHILE;
+            boolean resumes = Checkpoint.isWorthwhile(video);
             Found found = known.orElseGet(
                     () -> Checkpoint.run(store, key, resumes, progress, compute.andThen(made -> keep(key, made))));
             int reused = known.isPresent() ? frames : 0;

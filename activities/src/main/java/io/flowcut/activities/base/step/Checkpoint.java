@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +84,11 @@ public final class Checkpoint {
         opener = () -> Optional.ofNullable(store)
                 .filter(any -> resumes())
                 .map(one -> new CheckpointStore(one, key, spill, resources));
+    }
+
+    /** Whether a video has enough frames in its view for its steps to resume. */
+    public static boolean isWorthwhile(VideoInfo video) {
+        return video.view().frames() >= WORTHWHILE;
     }
 
     /**

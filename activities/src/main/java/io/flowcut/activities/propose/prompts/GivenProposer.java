@@ -170,7 +170,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
         };
         String key =
                 key(keys, keys.wholeVideo()).input("numbers kept").input(tracks).hex();
-        boolean resumes = keys.video().frames() >= Checkpoint.WORTHWHILE;
+        boolean resumes = Checkpoint.isWorthwhile(video);
         return numbered.isEmpty() || Checkpoint.remembered(host.store(), key, resumes, Boolean.class, progress, allKept)
                 ? video
                 : video.withWarning(
