@@ -156,8 +156,10 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
             Opened job, Submission<R, T> submission, FlowCutWorker worker, LocalProgress local, Runnable check) {
         worker.start();
         String id = submission.id();
-        Jobs.Submitted state = new Jobs(job.service().client())
-                .submit(submission, job.storage(), Priority.getDefaultInstance(), Jobs.Existing.RUN_AGAIN);
+        Jobs jobs = new Jobs(job.service().client());
+        Jobs.Submitted state = job.service().durable()
+                ? jobs.submit(submission, job.storage(), Priority.getDefaultInstance(), Jobs.Existing.RUN_AGAIN)
+                : jobs.startOnce(submission);
         if (state == Jobs.Submitted.RUNNING) {
             listener.note("goes on with job " + id + ", which is at work already");
         } else if (job.service().durable()) {

@@ -102,6 +102,11 @@ public final class Jobs {
         return start(submission, inputs, order, Existing.RUN_AGAIN);
     }
 
+    /** Starts a job in a service that ends with this process. It cannot be submitted there again, so its inputs are not looked at. */
+    Submitted startOnce(Job.Submission<?, ?> submission) {
+        return start(submission, Map.of(), Priority.getDefaultInstance(), Existing.RUN_AGAIN);
+    }
+
     /** Whether a job was submitted with its inputs in this state. Earlier releases did not record it, and are believed. */
     private boolean hasInputs(String id, Map<String, String> inputs) {
         try {

@@ -151,7 +151,10 @@ public class ArtifactStore implements RecordStore {
 
     private InputStream fetch(ArtifactRef ref) {
         Location place = object(ref.sha256());
-        InputStream content = files.open(place).orElseThrow(() -> FlowCutException.lost(place, "missing", null));
+        InputStream content = files.open(place).orElseThrow(() -> {
+            recent.forget(ref);
+            return FlowCutException.lost(place, "missing", null);
+        });
         listener.count(Quantity.ARTIFACTS_READ, 1);
         listener.count(Quantity.BYTES_READ, ref.size());
         return new Verified(content, ref);
@@ -243,17 +246,27 @@ public class ArtifactStore implements RecordStore {
                         .isPresent());
     }
 
-    /** The same for many keys at once. It lacks those that {@link #find} does not find. */
+    /**
+     * The same without a request where this process has just linked the key. It is only for a result that the caller reads itself, and that
+     * any other worker computes again if it is lost.
+     */
+    public Optional<ArtifactRef> recall(String key) {
+        return recent.linked(key).or(() -> find(key));
+    }
+
+    /** {@link #find} for many keys at once. It lacks those that are not found. */
     public Map<String, ArtifactRef> findAll(List<String> keys) {
         Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
         forEach(new LinkedHashSet<>(keys), key -> find(key).ifPresent(ref -> found.put(key, ref)));
         return found;
     }
 
-    /** The same with half the requests: it does not ask whether the objects are still there. */
+    /** The same with at most half the requests: it does not ask whether the objects are still there. */
     public Map<String, ArtifactRef> links(List<String> keys) {
         Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
-        forEach(new LinkedHashSet<>(keys), key -> readLink(keyFile(key)).ifPresent(ref -> found.put(key, ref)));
+        forEach(
+                new LinkedHashSet<>(keys),
+                key -> recent.linked(key).or(() -> readLink(keyFile(key))).ifPresent(ref -> found.put(key, ref)));
         return found;
     }
 
@@ -314,6 +327,7 @@ public class ArtifactStore implements RecordStore {
     /** Records what the step with this key produced. */
     public void link(String key, ArtifactRef ref) {
         files.write(keyFile(key), out -> out.write(Json.bytes(new Link(ref.mediaType(), ref.sha256(), ref.size()))));
+        recent.link(key, ref);
     }
 
     @Override
@@ -328,6 +342,7 @@ public class ArtifactStore implements RecordStore {
 
     @Override
     public void remove(String key) {
+        recent.unlink(key);
         files.delete(keyFile(key));
     }
 

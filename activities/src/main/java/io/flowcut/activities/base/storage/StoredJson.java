@@ -45,7 +45,7 @@ public final class StoredJson {
 
     /** The same, or else what is computed now, and then stored. */
     public static <T> T computeIfAbsent(ArtifactStore store, String key, Class<T> type, Supplier<T> compute) {
-        return find(store, key, type).orElseGet(() -> {
+        return store.recall(key).map(stored -> read(store, stored, type)).orElseGet(() -> {
             T value = compute.get();
             keep(store, key, value);
             return value;

@@ -77,7 +77,7 @@ record FixedCamera(VideoKeys keys, Host host, StepProgress progress) {
     Scene scene(FrameRange shot) {
         String key = key("scene", shot);
         ArtifactRef stored = host.store()
-                .find(key)
+                .recall(key)
                 .orElseGet(() -> StoredJson.keep(host.store(), key, look((size, read) -> Scene.of(shot, size, read))));
         return RecentArtifacts.read(host.store(), stored, Scene.class);
     }

@@ -62,10 +62,14 @@ public record FileProbe(
     }
 
     VideoProber.Result probe(Effort effort) {
+        return probe(effort, bytes());
+    }
+
+    /** The same with bytes that the caller has fetched already. */
+    VideoProber.Result probe(Effort effort, VideoBytes bytes) {
         Location place = entry.location();
         String file = place.toString();
         FootageConfig settings = selection.source().settings();
-        VideoBytes bytes = bytes();
         Supplier<VideoDecoder> opener = decoders(bytes, THREADS);
         try (VideoDecoder decoder = opener.get()) {
             if (!decoder.next()) {

@@ -61,6 +61,13 @@ final class StackProbe {
         }
     }
 
+    /** The same without a request, of a file that is fetched anyway. */
+    boolean applies(VideoBytes bytes) {
+        try (Tiff tiff = new Tiff(entry.location().toString(), entry.size(), bytes::open)) {
+            return tiff.isTiff();
+        }
+    }
+
     /** The file, and those of its OME set that are there. */
     List<FileSystem.Entry> files() {
         List<FileSystem.Entry> files = new ArrayList<>(List.of(entry));

@@ -6,8 +6,10 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.decode.ToneMap;
+import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -19,6 +21,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,24 +125,40 @@ public record VideoProber(Storage storage, Clock clock) {
         Selection selection = new Selection(source, storage.artifacts());
         boolean whole = !source.settings().restricts();
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
-        if (stack.applies()) {
+
+        if (entry.folder()) {
+            Function<Boolean, Result> read =
+                    decodes -> FolderProbe.probe(storage, files, cache, decodes, whole, progress);
+            return withView(read.apply(whole), () -> read.apply(true), selection, views);
+        }
+        FileProbe file = new FileProbe(storage, entry, selection, cache, progress);
+        // What is not named like a stack is hardly ever one, so it is fetched as a video file right away.
+        Optional<VideoBytes> fetched = Tiff.isNamedLikeOne(source.uri()) ? Optional.empty() : Optional.of(file.bytes());
+        if (fetched.map(stack::applies).orElseGet(stack::applies)) {
             return views.process(stack.probe(source, /* decodes= */ true));
         }
-        Function<FileProbe.Effort, Result> read = effort -> entry.folder()
-                ? FolderProbe.probe(storage, files, cache, effort == FileProbe.Effort.DECODE, whole, progress)
-                : new FileProbe(storage, entry, selection, cache, progress).probe(effort);
-        if (!whole) {
-            Result listed = read.apply(FileProbe.Effort.LIST);
-            // A wrong choice is refused here, and not taken for damage below.
-            selection.layout(selection.frames(listed.index()), listed.size());
-            try {
-                return views.process(listed);
-            } catch (FlowCutException e) {
-                e.rethrowUnless(ErrorType.BAD_INPUT);
-                LOG.info("{}; all frames are decoded to find those that are whole", e.getMessage());
-            }
+        FileProbe.Effort first = whole ? FileProbe.Effort.DECODE : FileProbe.Effort.LIST;
+        return withView(
+                file.probe(first, fetched.orElseGet(file::bytes)),
+                () -> file.probe(FileProbe.Effort.DECODE),
+                selection,
+                views);
+    }
+
+    /** @param listed decoded if the whole video is labelled, and otherwise only listed */
+    private static VideoInfo withView(Result listed, Supplier<Result> decoded, Selection selection, ViewFinder views) {
+        if (!selection.source().settings().restricts()) {
+            return views.process(listed);
         }
-        return views.process(read.apply(FileProbe.Effort.DECODE));
+        // A wrong choice is refused here, and not taken for damage below.
+        selection.layout(selection.frames(listed.index()), listed.size());
+        try {
+            return views.process(listed);
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            LOG.info("{}; all frames are decoded to find those that are whole", e.getMessage());
+        }
+        return views.process(decoded.get());
     }
 
     /** The number of parts that several workers can do ahead of {@link #probe}, as {@link DividedProbe} describes; 0 where there are none. */
