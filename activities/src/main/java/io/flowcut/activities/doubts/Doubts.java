@@ -65,16 +65,23 @@ public final class Doubts {
      * objects is settled once half of them have been added, which is estimated without decoding the video.
      */
     public static List<Doubt> afterChange(VideoInfo video, List<Track> before, List<Track> after, ArtifactStore store) {
+        return video.doubts().isEmpty()
+                ? List.of()
+                : afterChange(video, before, after, View.of(video, store), Checkpoint.none());
+    }
+
+    /** The same as a part of a step that resumes. The view is a resource of its checkpoint. */
+    public static List<Doubt> afterChange(
+            VideoInfo video, List<Track> before, List<Track> after, View view, Checkpoint checkpoint) {
         if (video.doubts().isEmpty()) {
             return List.of();
         }
-        Change change = Change.of(video, View.of(video, store));
-        before.forEach(change::addBefore);
-        after.forEach(change::addAfter);
+        Change change = checkpoint.loop("tracks counted", before, () -> Change.of(video, view), Change::addBefore);
+        checkpoint.forEach("tracks checked", after, change::addAfter);
         return change.remaining(video.doubts());
     }
 
-    /** The same of stored tracks, in a step that resumes. */
+    /** The same of stored tracks. */
     public static List<Doubt> afterChange(
             VideoInfo video, ArtifactRef before, ArtifactRef after, ArtifactStore store, StepProgress progress) {
         return Checkpoint.withinTask(

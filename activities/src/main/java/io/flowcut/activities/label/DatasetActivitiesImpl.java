@@ -1,6 +1,7 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -30,6 +31,7 @@ import io.flowcut.workflows.video.VideoResult;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The steps of a dataset as Temporal activities.
@@ -65,10 +67,9 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
                     return StepStats.timed("export", time.seconds());
                 }
                 MatchingConfig matching = request.config().matching();
-                VideoResult video =
-                        CheckedTracks.applyQuickly(outputs, request.output(), request.video(), matching, store);
-                new MaskExport(store, names)
-                        .resume(progress.task(), video, new OutputFolder(outputs, request.output()), progress);
+                VideoResult video = CheckedTracks.applyQuickly(
+                        outputs, request.output(), request.video(), matching, store, progress);
+                new MaskExport(store, names).process(video, new OutputFolder(outputs, request.output()), progress);
                 return StepStats.timed("export", time.seconds());
             }
         });
@@ -79,15 +80,23 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 OutputFolder output = new OutputFolder(outputs, request.output());
-                CheckedTracks checked = new CheckedTracks(outputs, request.output(), store, request.outcomes());
+                CheckedTracks checked =
+                        new CheckedTracks(outputs, request.output(), store, request.outcomes(), progress);
                 PackedFolder packed = new PackedFolder(outputs, Location.of(request.output()));
                 DatasetAssembly assembly = new DatasetAssembly(store, names);
                 // A first attempt writes all parts, so that labelling again repairs a damaged one.
                 if (progress.attempt() > 1) {
                     assembly.reusing(packed.parts()).retrying(progress.task());
                 }
-                DatasetResult result = assembly.process(request, output, checked, progress);
-                if (request.config().dataset().packed()) {
+                boolean isPacked = request.config().dataset().packed();
+                // Checking the PNGs takes long as well, and a loss there is not to cost the JSON files.
+                DatasetResult result = Checkpoint.onceInTask(
+                        store,
+                        "labels with " + checked.state(),
+                        !isPacked,
+                        progress,
+                        unused -> assembly.process(request, output, checked, progress));
+                if (isPacked) {
                     packed.removeEarlierLabels();
                 } else {
                     completeMasks(request, result, output, checked, progress);
@@ -111,12 +120,9 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
         Location folder = Location.of(request.output());
         MaskExport export = new MaskExport(store, names);
         WrittenMasks written = new WrittenMasks(outputs, folder, store, progress);
-        Set<String> others = new HashSet<>(written.videos());
-        StepProgress counted = progress.tally("folders of masks checked");
-        for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
+        BiConsumer<Set<String>, VideoResult> complete = (unknown, video) -> {
             VideoInfo info = video.info();
-            others.remove(info.source().videoId());
-            counted.finished(0);
+            unknown.remove(info.source().videoId());
             boolean whole = written.count(info) == info.labelled().count();
             if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
                 export.process(video, output, progress);
@@ -124,7 +130,14 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
             if (!whole) {
                 export.deleteOthers(info, output);
             }
-        }
+        };
+        Iterable<VideoResult> videos = new Outcomes(store).labelled(result.outcomes());
+        Set<String> others = Checkpoint.withinTask(
+                store,
+                "masks of " + result.digest(),
+                progress,
+                checkpoint -> checkpoint.loop(
+                        "folders of masks checked", videos, () -> new HashSet<>(written.videos()), complete));
         if (!others.isEmpty()) {
             // The folder may hold masks of the user's own.
             Location published = Location.of(RunManifest.published(request.output()));

@@ -2,6 +2,7 @@ package io.flowcut.activities.label;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.common.collect.Iterables;
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -27,17 +28,17 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +56,11 @@ final class JsonAssembly {
     private final StepProgress progress;
     private final StepProgress written;
 
-    private Checkpoint from = Checkpoint.start();
+    private Reached from = Reached.start();
     private @Nullable Resumable resumable;
     private int pass;
     private int video;
-    private long entry;
+    private int entry;
 
     /** The videos of the file that stand for the videos of this pass so far: a video may have several parts, and has many segments. */
     private long before;
@@ -77,24 +78,24 @@ final class JsonAssembly {
             Map<String, List<FrameRange>> parts, Map<String, Long> tracksByClass, LinkedHashSet<String> warnings) {}
 
     /** The next entry to write: a video, a track or a segment. */
-    private record Place(int pass, int video, long before, long entry) {}
+    private record Place(int pass, int video, long before, int entry) {}
 
-    private record Checkpoint(
+    private record Reached(
             Place place,
             YouTubeVisWriter.Counts counts,
             List<ArtifactRef> annotations,
             List<ArtifactRef> segments,
             Findings findings) {
 
-        static Checkpoint start() {
+        static Reached start() {
             Findings none = new Findings(new HashMap<>(), new HashMap<>(), new LinkedHashSet<>());
-            return new Checkpoint(new Place(0, 0, 0, 0), new YouTubeVisWriter.Counts(0, 0), List.of(), List.of(), none);
+            return new Reached(new Place(0, 0, 0, 0), new YouTubeVisWriter.Counts(0, 0), List.of(), List.of(), none);
         }
     }
 
     private record Resumable(String key, JsonPieces annotations, JsonPieces segments) {}
 
-    /** Writes the entries of a video, and returns how many videos of the file stand for it. */
+    /** Writes the entries of a video from {@link #entry} on, and returns how many videos of the file stand for it. */
     private interface Entries {
         long write(VideoResult result, YouTubeVisWriter writer) throws IOException;
     }
@@ -155,7 +156,7 @@ final class JsonAssembly {
 
     private void writeInPieces(LabelHeader header, String key, OutputStream annotations, OutputStream segments)
             throws IOException {
-        from = StoredJson.find(store, key, Checkpoint.class).orElse(from);
+        from = StoredJson.find(store, key, Reached.class).orElse(from);
         Resumable pieces =
                 new Resumable(key, new JsonPieces(store, from.annotations()), new JsonPieces(store, from.segments()));
         resumable = pieces;
@@ -190,7 +191,7 @@ final class JsonAssembly {
             video = pass == first.pass() ? first.video() : 0;
             before = pass == first.pass() ? first.before() : 0;
             for (VideoResult result : Outcomes.prefetched(store, Iterables.skip(videos, video), read)) {
-                entry = 0;
+                entry = pass == first.pass() && video == first.video() ? first.entry() : 0;
                 before += entries.write(result, writer);
                 video++;
                 written.finished(0);
@@ -199,22 +200,20 @@ final class JsonAssembly {
         pass++;
     }
 
-    /** Called before each entry. Returns false for one that an earlier attempt has written. */
-    private boolean isDue(YouTubeVisWriter writer) throws IOException {
-        long next = entry++;
+    /** Called before each entry. */
+    private void beginEntry(YouTubeVisWriter writer) throws IOException {
+        int next = entry++;
         written.finished(0);
         if (resumable == null) {
-            return true;
+            return;
         }
         JsonPieces file = pass < 2 ? resumable.annotations() : resumable.segments();
         if (file.isDropping()) {
-            if (next < from.place().entry()) {
-                return false;
-            }
+
             writer.skip(from.counts());
             file.goOn();
         } else if (file.openBytes() >= sizes.piece()) {
-            Checkpoint reached = new Checkpoint(
+            Reached reached = new Reached(
                     new Place(pass, video, before, next),
                     writer.flush(),
                     resumable.annotations().cut(),
@@ -223,20 +222,18 @@ final class JsonAssembly {
             StoredJson.keep(store, resumable.key(), reached);
             progress.stored();
         }
-        return true;
     }
 
     private long writeVideo(VideoResult result, YouTubeVisWriter writer) throws IOException {
-        if (isDue(writer)) {
-            VideoInfo info = result.info();
-            List<String> files = ComputedList.of(names.of(info), name -> file(result, name));
-            if (info.frames() <= VideoParts.LONGEST) {
-                writer.video(info.width(), info.height(), files);
-            } else {
-                from.findings().parts().put(result.videoId(), divide(result));
-                for (FrameRange part : parts(result)) {
-                    writer.part(info.width(), info.height(), files.subList(part.first(), part.end()), part.first());
-                }
+        beginEntry(writer);
+        VideoInfo info = result.info();
+        List<String> files = ComputedList.of(names.of(info), name -> file(result, name));
+        if (info.frames() <= VideoParts.LONGEST) {
+            writer.video(info.width(), info.height(), files);
+        } else {
+            from.findings().parts().put(result.videoId(), divide(result));
+            for (FrameRange part : parts(result)) {
+                writer.part(info.width(), info.height(), files.subList(part.first(), part.end()), part.first());
             }
         }
         return parts(result).size();
@@ -247,16 +244,25 @@ final class JsonAssembly {
         return from.findings().parts().getOrDefault(result.videoId(), whole);
     }
 
-    private List<FrameRange> divide(VideoResult result) {
-        LongAdder bytes = new LongAdder();
-        List<FrameRange> spans = new ArrayList<>();
-        StepProgress read = progress.counting("tracks read", result.trackCount());
-        VideoTracks.forEach(store, result, progress, track -> {
+    /** When the tracks of a video are seen, and the memory that their masks take. */
+    private static final class Extent {
+        private final List<FrameRange> spans = new ArrayList<>();
+        private long bytes;
+
+        void add(Track track) {
             spans.add(track.span());
-            track.masks().forEach(mask -> bytes.add(VideoParts.bytes(mask.mask())));
-            read.finished(spans.size());
-        });
-        List<FrameRange> parts = VideoParts.of(result.info().frames(), spans, bytes.sum() > sizes.whole());
+            track.masks().forEach(mask -> bytes += VideoParts.bytes(mask.mask()));
+        }
+    }
+
+    private List<FrameRange> divide(VideoResult result) {
+        Extent extent = Checkpoint.onceInTask(
+                store,
+                "extent of " + result.tracks().sha256(),
+                progress,
+                checkpoint -> VideoTracks.summarise(store, result.tracks(), checkpoint, Extent::new, Extent::add));
+        List<FrameRange> spans = extent.spans;
+        List<FrameRange> parts = VideoParts.of(result.info().frames(), spans, extent.bytes > sizes.whole());
         long cut = spans.stream()
                 .filter(span -> span.end()
                         > parts.get(VideoParts.partOf(span.first(), parts)).end())
@@ -274,16 +280,13 @@ final class JsonAssembly {
         from.findings().warnings().add(result.videoId() + ": " + warning);
     }
 
-    private long writeTracks(VideoResult result, YouTubeVisWriter writer) {
-        VideoTracks.forEach(store, result, progress, track -> {
-            try {
-                if (isDue(writer)) {
-                    writeTrack(result, track, writer);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+    private long writeTracks(VideoResult result, YouTubeVisWriter writer) throws IOException {
+        try (Stream<Track> tracks = VideoTracks.from(entry, store, result.tracks(), progress)) {
+            for (Iterator<Track> rest = tracks.iterator(); rest.hasNext(); ) {
+                beginEntry(writer);
+                writeTrack(result, rest.next(), writer);
             }
-        });
+        }
         return parts(result).size();
     }
 
@@ -312,13 +315,12 @@ final class JsonAssembly {
     private long writeSegments(VideoResult result, YouTubeVisWriter writer) throws IOException {
         VideoInfo info = result.info();
         List<String> frameNames = names.of(info);
-        try (JsonLines.Reader<Frames> segments = JsonLines.open(store, result.segments(), Frames.class)) {
+        try (JsonLines.Reader<Frames> segments = remainingSegments(result, Frames.class)) {
             while (segments.hasNext()) {
                 List<Integer> frames = segments.next().frames();
-                if (isDue(writer)) {
-                    List<String> files = ComputedList.of(frames, frame -> file(result, frameNames.get(frame)));
-                    writer.segment(info.width(), info.height(), files, result.videoId(), frames);
-                }
+                beginEntry(writer);
+                List<String> files = ComputedList.of(frames, frame -> file(result, frameNames.get(frame)));
+                writer.segment(info.width(), info.height(), files, result.videoId(), frames);
             }
         }
         return entry;
@@ -326,16 +328,18 @@ final class JsonAssembly {
 
     private long writeObjects(VideoResult result, YouTubeVisWriter writer) throws IOException {
         RecentMasks masks = new RecentMasks(result.info().width(), result.info().height());
-        try (JsonLines.Reader<UnparsedSegment> segments =
-                JsonLines.open(store, result.segments(), UnparsedSegment.class)) {
+        try (JsonLines.Reader<UnparsedSegment> segments = remainingSegments(result, UnparsedSegment.class)) {
             while (segments.hasNext()) {
                 UnparsedSegment segment = segments.next();
-                if (isDue(writer)) {
-                    writer.objects(before + entry, segment.parse(masks));
-                }
+                beginEntry(writer);
+                writer.objects(before + entry, segment.parse(masks));
             }
         }
         return entry;
+    }
+
+    private <T> JsonLines.Reader<T> remainingSegments(VideoResult result, Class<T> type) {
+        return JsonLines.open(store, result.segments(), Json.COMPACT.readerFor(type), entry);
     }
 
     /** As in YouTube-VIS, where every frame is a JPEG in its video's folder. */

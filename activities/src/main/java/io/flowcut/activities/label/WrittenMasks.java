@@ -2,6 +2,7 @@ package io.flowcut.activities.label;
 
 import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.LongListing;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -30,35 +31,36 @@ public final class WrittenMasks {
 
     public WrittenMasks(FileSystem files, Location output, ArtifactStore store, StepProgress progress) {
         Location masks = output.resolve(OutputNames.MASKS);
-        folders = Checkpoint.withinTask(store, "masks in " + output.uri(), progress, checkpoint -> {
-            List<String> videos = checkpoint.once(() -> foldersIn(files, masks));
+        LongListing listing = new LongListing(files, store, progress);
+        folders = Checkpoint.onceInTask(store, "masks in " + output.uri(), progress, checkpoint -> {
+            List<String> videos = checkpoint.once(() -> foldersIn(listing, masks));
             StepProgress counted = progress.tally("masks counted");
             return checkpoint.loop(
                     "groups of folders counted",
                     Lists.partition(videos, Parallel.REQUESTS),
                     HashMap::new,
-                    (all, next) -> all.putAll(countFiles(files, masks, next, counted)));
+                    (all, next) -> all.putAll(countFiles(listing, masks, next, counted)));
         });
     }
 
     private static Map<String, Folder> countFiles(
-            FileSystem files, Location masks, List<String> videos, StepProgress counted) {
+            LongListing listing, Location masks, List<String> videos, StepProgress counted) {
         Map<String, Folder> found = new ConcurrentHashMap<>();
         Parallel.forEach(
                 masks,
                 videos,
-                video -> files.walk(masks.resolve(video), file -> {
+                video -> listing.list(masks.resolve(video), file -> {
                     counted.finished(0);
-                    if (file.location().name().endsWith(".png")) {
+                    if (!file.folder() && file.location().name().endsWith(".png")) {
                         found.merge(video, new Folder(1, file.modified()), Folder::plus);
                     }
                 }));
         return found;
     }
 
-    private static List<String> foldersIn(FileSystem files, Location masks) {
+    private static List<String> foldersIn(LongListing listing, Location masks) {
         List<String> names = new ArrayList<>();
-        files.list(masks, entry -> {
+        listing.list(masks, entry -> {
             if (entry.folder()) {
                 names.add(entry.location().name());
             }

@@ -153,6 +153,16 @@ public final class MaskSpill implements AutoCloseable {
         return new Builder();
     }
 
+    /** The same track with its masks in a spill. */
+    public Track hold(Track track) {
+        if (track.masks() instanceof Paged) {
+            return track;
+        }
+        Builder masks = builder();
+        track.masks().forEach(masks::add);
+        return new Track(track.id(), track.score(), masks.build(), track.named(), track.parent());
+    }
+
     /** Masks in the file, in the order of their frames. */
     @DefaultSerializer(PagedSerializer.class)
     final class Paged extends AbstractList<TrackMask> implements RandomAccess {

@@ -23,7 +23,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -64,15 +63,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         return video.source().prompts().isPresent() && track.score() == 1;
     }
 
-    /** Hands over one track after the other. The list of its masks is not to be kept. */
-    public static void forEach(
-            ArtifactStore store, VideoResult video, StepProgress progress, Consumer<Track> consumer) {
-        try (Stream<Track> tracks = from(0, store, video.tracks(), progress)) {
-            tracks.forEachOrdered(consumer);
-        }
-    }
-
-    /** The same for a step that adds each track to a value, and resumes with the next track. */
+    /** Adds each track to a value, and resumes with the next track. The list of its masks is not to be kept. */
     public static <S> S summarise(
             ArtifactStore store,
             ArtifactRef tracks,
@@ -108,21 +99,6 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
     }
 
     /** Stores other tracks for a video, and the training segments that they make. */
-    public static VideoResult replace(
-            ArtifactStore store,
-            VideoResult video,
-            List<Track> tracks,
-            MatchingConfig matching,
-            Optional<Naming> naming) {
-        Checkpoint none = Checkpoint.none();
-        try {
-            return replace(store, video, tracks, matching, naming, none);
-        } finally {
-            none.spill().close();
-        }
-    }
-
-    /** The same as a part of a step that resumes. */
     public static VideoResult replace(
             ArtifactStore store,
             VideoResult video,

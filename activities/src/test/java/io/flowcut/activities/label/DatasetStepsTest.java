@@ -31,6 +31,7 @@ import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -310,24 +311,30 @@ class DatasetStepsTest {
 
     @Test
     void anExportGoesOnAtItsCheckpointUnlessTheTracksHaveChanged() {
-        int frames = MaskExport.CHECKPOINT + 5;
+        int frames = Checkpoint.WORTHWHILE;
         VideoResult video = result("a", frames, List.of(track(1, 3)));
         MaskExport export = new MaskExport(store, info -> new ComputedList<>(frames, FrameSource::numbered));
-        FakeProgress stopped = new FakeProgress(1, done -> {
-            if (done > MaskExport.CHECKPOINT) {
-                throw new CancellationException();
-            }
-        });
-        assertThatThrownBy(() -> export.resume("task", video, OutputFolder.of(out), stopped))
-                .isInstanceOf(CancellationException.class);
-
-        FakeProgress second = new FakeProgress(2);
-        export.resume("task", video, OutputFolder.of(out), second);
-        assertThat(second.reported).hasSize(5);
+        Preemptions.survive(300, progress -> export.process(video, OutputFolder.of(out), progress));
         assertThat(out.resolve("masks/a").toFile().list()).hasSize(frames);
+        assertThat(PalettePng.read(out.resolve("masks/a/00003.png")).objects()).containsOnlyKeys(1);
 
-        export.resume("task", result("a", frames, List.of(track(1, 4))), OutputFolder.of(out), new FakeProgress(3));
+        export.process(result("a", frames, List.of(track(1, 4))), OutputFolder.of(out), new FakeProgress(5));
         assertThat(PalettePng.read(out.resolve("masks/a/00004.png")).objects()).containsOnlyKeys(1);
+    }
+
+    @Test
+    void theResultOfAnAssemblyOutlivesALossWhileItsMasksAreChecked() {
+        DatasetResult plain = assemble(record(List.of(ok(0, "a"), failed(1, "b"))));
+        DatasetResult named = plain.with(
+                plain.outcomes(),
+                plain.digest(),
+                plain.stats(),
+                Optional.of(new ClassCounts("model", Map.of("cat", 2L), 1)));
+        Checkpoint.onceInTask(store, "labels", new FakeProgress(2), any -> named);
+
+        DatasetResult later = Checkpoint.onceInTask(store, "labels", new FakeProgress(3), any -> plain);
+
+        assertThat(later).isEqualTo(named);
     }
 
     @Test

@@ -104,7 +104,7 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
 
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
         List<VideoSource> videos = resolver.resolve(inputs, known, progress);
-        return new Inputs(videos.stream().map(regions::apply).toList(), resolver.prompts());
+        return new Inputs(regions.apply(videos, progress), resolver.prompts());
     }
 
     Found withPrompts(Inputs inputs, PipelineConfig config) {

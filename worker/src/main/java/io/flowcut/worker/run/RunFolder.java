@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -127,6 +128,8 @@ final class RunFolder implements AutoCloseable {
         storage.check(root);
         return new Staging(storage, progress);
     }
+
+    private record Hashed(Map<String, String> byFile, String together) {}
 
     /** Outputs that are not at their place yet; closing it removes those that were not published. */
     final class Staging implements AutoCloseable {
@@ -318,6 +321,16 @@ final class RunFolder implements AutoCloseable {
                 LABEL_FILES.forEach(file -> digests.put(file, digest));
                 return digest;
             }
+            Sha256 state = new Sha256();
+            LABEL_FILES.forEach(file -> files.stat(root.resolve(file)).ifPresent(state::state));
+            Hashed hashed = Checkpoint.onceInTask(
+                    storage.artifacts(), "digests of " + state.hex(), progress, unused -> hashJson());
+            digests.putAll(hashed.byFile());
+            return hashed.together();
+        }
+
+        private Hashed hashJson() {
+            Map<String, String> byFile = new HashMap<>();
             MessageDigest together = Sha256.begin();
             for (String file : LABEL_FILES) {
                 Location published = root.resolve(file);
@@ -325,12 +338,12 @@ final class RunFolder implements AutoCloseable {
                         files.open(published).orElseThrow(() -> FlowCutException.storage(published, "missing", null))) {
                     LongConsumer hashed = progress.countingBytes("of " + file + " hashed", 0);
                     Sha256 own = new Sha256().stream(new DigestInputStream(in, together), hashed);
-                    digests.put(file, own.hex());
+                    byFile.put(file, own.hex());
                 } catch (IOException e) {
                     throw FlowCutException.storage(published, "cannot be read: " + e.getMessage(), e);
                 }
             }
-            return Sha256.finish(together);
+            return new Hashed(byFile, Sha256.finish(together));
         }
 
         @Override

@@ -19,7 +19,6 @@ import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
@@ -106,7 +105,8 @@ final class SummaryWriter {
     LabelJob.Labelled write(DatasetResult result, Instant started, Instant ended) {
         RunSummary summary = build(result, started, ended);
         ArtifactStore store = storage.artifacts();
-        CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
+        CheckedTracks checked =
+                new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes(), outputs.progress());
         StepProgress images = outputs.progress().tally("images in the report");
         Function<VideoInfo, FrameSource> frames =
                 video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images);
@@ -153,10 +153,9 @@ final class SummaryWriter {
                 .anyMatch(video -> video.info().source().prompts().isPresent());
         Function<VideoInfo, List<FrameRange>> completeFrames =
                 info -> waiting.complete(info.digest(), FrameRanges.with(complete.of(info), givenCompletely(info)));
-        Function<VideoResult, Video> described =
-                video -> video(video, Coverage.of(video.info(), store).ignored(), completeFrames.apply(video.info()));
-        Iterable<VideoResult> prefetched = Outcomes.prefetched(store, labelled, video -> Coverage.reads(video.info()));
-        DoubtRanking doubts = rank(labelled, completeFrames);
+        VideoDetails details = VideoDetails.of(result.outcomes(), completeFrames, store, outputs.progress());
+        Function<VideoResult, Video> described = video -> video(video, details.ignored(video), details.complete(video));
+        DoubtRanking doubts = rank(labelled, details);
         int failed = result.failedVideos();
         Counts counts = new Counts(
                 result.videos() - failed, failed, result.frames(), result.masks(), result.tracks(), result.segments());
@@ -181,17 +180,16 @@ final class SummaryWriter {
                 warnings(result, labelled, doubts),
                 doubts,
                 result.failures(),
-                () -> Streams.stream(prefetched).map(described).iterator(),
+                () -> Streams.stream(labelled).map(described).iterator(),
                 ConfigSchema.sections(ConfigSchema.keys(config)));
     }
 
-    private static DoubtRanking rank(
-            Iterable<VideoResult> labelled, Function<VideoInfo, List<FrameRange>> completeFrames) {
+    private static DoubtRanking rank(Iterable<VideoResult> labelled, VideoDetails details) {
         DoubtRanking ranking = DoubtRanking.NONE;
         for (VideoResult video : labelled) {
             VideoInfo info = video.info();
             if (!info.doubts().isEmpty()) {
-                ranking = ranking.with(video.videoId(), Doubts.outside(info, completeFrames.apply(info)));
+                ranking = ranking.with(video.videoId(), Doubts.outside(info, details.complete(video)));
             }
         }
         return ranking;

@@ -132,6 +132,40 @@ public final class Checkpoint {
         return run(store, progress.task() + " " + name, use, spills, progress, work);
     }
 
+    /**
+     * Like {@link #withinTask} for work that other long work of the activity follows. If it took long, or a worker was lost before, its result is
+     * stored too, so that a later loss does not repeat it. The result must not refer to the spill file or to a resource.
+     */
+    @SuppressWarnings("unchecked") // The same call has stored it.
+    public static <T> T onceInTask(
+            ArtifactStore store, String name, StepProgress progress, Function<Checkpoint, T> work) {
+        if (progress.task().isEmpty()) {
+            return withinTask(store, name, progress, work);
+        }
+        try (SpillFile empty = new SpillFile(store.spills())) {
+            Supplier<CheckpointStore> results =
+                    () -> new CheckpointStore(store, progress.task() + " result of " + name, empty, List.of());
+            boolean retried = progress.attempt() > 1;
+            Optional<Object> earlier = retried ? results.get().load() : Optional.empty();
+            if (earlier.isPresent()) {
+                return (T) earlier.get();
+            }
+            long start = System.nanoTime();
+            T result = withinTask(store, name, progress, work);
+            if (retried || System.nanoTime() - start >= INTERVAL.toNanos()) {
+                results.get().save(result);
+                progress.stored();
+            }
+            return result;
+        }
+    }
+
+    /** @param resumes false for work that is too short for a checkpoint */
+    public static <T> T onceInTask(
+            ArtifactStore store, String name, boolean resumes, StepProgress progress, Function<Checkpoint, T> work) {
+        return resumes ? onceInTask(store, name, progress, work) : run(store, name, resumes, progress, work);
+    }
+
     private static <T> T run(
             ArtifactStore store,
             String key,

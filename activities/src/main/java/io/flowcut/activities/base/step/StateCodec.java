@@ -28,7 +28,7 @@ import org.objenesis.strategy.StdInstantiatorStrategy;
 final class StateCodec {
     /** The bytes come from a store, so they must not name just any class of the libraries. */
     private static final Pattern ALLOWED = Pattern.compile("\\[+[BSIJFDZ]|(\\[+L)?("
-            + "io\\.flowcut\\.(activities|workflows|worker\\.report)\\.[\\w.$]+"
+            + "io\\.flowcut\\.(activities|workflows|worker\\.(report|run))\\.[\\w.$]+"
             + "|java\\.util\\.(ArrayList|ArrayDeque|BitSet|Optional|(Hash|LinkedHash|Tree)(Map|Set))"
             + "|java\\.time\\.Instant"
             + "|org\\.apache\\.commons\\.codec\\.digest\\.PureJavaCrc32);?");

@@ -63,6 +63,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
+    public Optional<String> listPage(Location folder, String token, Consumer<Entry> found) {
+        return of(folder).listPage(folder, token, found);
+    }
+
+    @Override
     public void walk(Location folder, Consumer<Entry> found) {
         of(folder).walk(folder, found);
     }

@@ -45,6 +45,17 @@ public interface FileSystem {
     /** Shows what lies directly in a folder, in no order. */
     void list(Location folder, Consumer<Entry> found);
 
+    /**
+     * Shows as much of that as one request gives. On a disk that is all.
+     *
+     * @param token empty for the first page; else what the call before has returned, also in another process
+     * @return the token of the next page, if there is one
+     */
+    default Optional<String> listPage(Location folder, String token, Consumer<Entry> found) {
+        list(folder, found);
+        return Optional.empty();
+    }
+
     /** Shows all files below a folder, in no order; what others remove meanwhile may be left out. */
     void walk(Location folder, Consumer<Entry> found);
 

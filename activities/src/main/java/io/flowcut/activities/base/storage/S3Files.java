@@ -114,6 +114,21 @@ final class S3Files implements FileSystem {
     }
 
     @Override
+    public Optional<String> listPage(Location folder, String token, Consumer<Entry> found) {
+        ListObjectsV2Response page;
+        try {
+            page = client.listObjectsV2(listing(folder)
+                    .delimiter("/")
+                    .continuationToken(token.isEmpty() ? null : token)
+                    .build());
+        } catch (SdkException e) {
+            throw S3Connection.failure(folder, e);
+        }
+        entriesOf(page, folder).forEach(found);
+        return Optional.ofNullable(page.nextContinuationToken()).filter(next -> !next.isEmpty());
+    }
+
+    @Override
     public void walk(Location folder, Consumer<Entry> found) {
         entries(folder, null).forEachRemaining(found);
     }

@@ -141,6 +141,8 @@ final class S3Upload implements FileSystem.Draft {
             ByteBuffer some = ByteBuffer.wrap(bytes, offset, (int) Math.min(length, end - position));
             int count = content.read(some, position);
             position += Math.max(0, count);
+            // One call may send gigabytes.
+            SignOfLife.give();
             return count;
         }
     }

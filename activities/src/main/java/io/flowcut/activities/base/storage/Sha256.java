@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
@@ -105,5 +106,10 @@ public final class Sha256 {
     /** The digest; starts anew. */
     public String hex() {
         return finish(digest);
+    }
+
+    public Sha256 texts(List<String> texts) {
+        texts.forEach(this::text);
+        return this;
     }
 }

@@ -35,13 +35,18 @@ final class FrameSteps {
     private final PromptsConfig config;
     private final LabelSet labels;
     private final StepProgress progress;
-    /** What was decided, as clauses. */
-    final Set<String> decisions = new LinkedHashSet<>();
+    private final Decided decided;
 
-    /** Once the images of one video have shown that the numbers are those of frames, the other videos are not opened. */
-    private boolean settled;
+    /** What the videos so far have shown. */
+    static final class Decided {
+        final Set<String> clauses = new LinkedHashSet<>();
 
-    FrameSteps(Storage storage, PromptsConfig config, LabelSet labels, StepProgress progress) {
+        /** Once the images of one video have shown that the numbers are those of frames, the other videos are not opened. */
+        private boolean settled;
+    }
+
+    FrameSteps(Storage storage, PromptsConfig config, LabelSet labels, Decided decided, StepProgress progress) {
+        this.decided = decided;
         this.storage = storage;
         this.config = config;
         this.labels = labels;
@@ -67,7 +72,7 @@ final class FrameSteps {
         }
         Label.Image last = given.images.lastEntry().getValue().image();
         boolean sampled = LabelNames.isRoboflowSample(last.name());
-        if (settled && !sampled) {
+        if (decided.settled && !sampled) {
             return Optional.empty();
         }
         Location place = Location.of(video.uri());
@@ -99,12 +104,12 @@ final class FrameSteps {
                             + ", which is the video's frame rate divided by the sampling rate");
         }
         if (found.isEmpty() && !images.isEmpty()) {
-            decisions.add("the images were not found in the video, so their numbers are taken for frames; " + OPTION
-                    + " says otherwise");
+            decided.clauses.add("the images were not found in the video, so their numbers are taken for frames; "
+                    + OPTION + " says otherwise");
         }
-        settled |= !images.isEmpty() && found.stream().allMatch(SampledFrames.Sampling::isEveryFrame);
+        decided.settled |= !images.isEmpty() && found.stream().allMatch(SampledFrames.Sampling::isEveryFrame);
         return found.filter(sampling -> sampled || !sampling.isEveryFrame()).map(sampling -> {
-            decisions.add(String.format(Locale.ROOT, "by the images, a step of %.1f frames", sampling.step()));
+            decided.clauses.add(String.format(Locale.ROOT, "by the images, a step of %.1f frames", sampling.step()));
             return sampling::frame;
         });
     }
@@ -119,7 +124,7 @@ final class FrameSteps {
         if (given.lowestNumber < first) {
             throw FlowCutException.badInput(file, "has a sample 0, so it does not count from 1");
         }
-        decisions.add("a step of "
+        decided.clauses.add("a step of "
                 + BigDecimal.valueOf(config.step()).stripTrailingZeros().toPlainString() + " frames");
         return number -> (int) Math.min(Integer.MAX_VALUE, Math.round((number - first) * config.step()));
     }

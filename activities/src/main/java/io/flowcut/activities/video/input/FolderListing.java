@@ -2,10 +2,13 @@ package io.flowcut.activities.video.input;
 
 import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -100,8 +103,16 @@ public record FolderListing(
     }
 
     /** The frames of a folder that is one video: its JPEG and PNG files, or else all other images. */
-    public List<String> frames(FileSystem files, Location folder) {
-        return pictures.isEmpty() ? byContent(files, folder, Checkpoint.none()).pictures() : pictures;
+    public List<String> frames(Storage storage, Location folder, StepProgress progress) {
+        if (!pictures.isEmpty()) {
+            return pictures;
+        }
+        Sha256 names = new Sha256().text(folder.uri()).texts(others);
+        return Checkpoint.onceInTask(
+                storage.artifacts(),
+                "images among " + names.hex(),
+                progress,
+                checkpoint -> byContent(storage.files(), folder, checkpoint).pictures());
     }
 
     /** Files that their content says to be images or videos, and those that are neither. */

@@ -1,9 +1,11 @@
 package io.flowcut.activities.video.input;
 
 import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.LongListing;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayDeque;
@@ -44,6 +46,7 @@ final class FolderScan {
             "masks", "mask", "annotations", "annotations_unsupervised", "imagesets", "groundtruth", "gt", "labels");
 
     private final FileSystem files;
+    private final LongListing folders;
     private final Location input;
     private final Checkpoint checkpoint;
     private final ReentrantLock largeFolder = new ReentrantLock();
@@ -58,8 +61,9 @@ final class FolderScan {
     /** @param identity is the same however the folder is reached */
     private record Listed(String identity, FolderListing listing) {}
 
-    FolderScan(FileSystem files, Location input, Checkpoint checkpoint) {
-        this.files = files;
+    FolderScan(Storage storage, Location input, Checkpoint checkpoint) {
+        files = storage.files();
+        folders = new LongListing(files, storage.artifacts(), checkpoint.progress());
         this.input = input;
         this.checkpoint = checkpoint;
         found = checkpoint.once(ArrayList::new);
@@ -120,7 +124,7 @@ final class FolderScan {
     private FolderListing listing(Location folder) {
         List<FileSystem.Entry> entries = new ArrayList<>();
         try {
-            files.list(folder, entry -> {
+            folders.list(folder, entry -> {
                 entries.add(entry);
                 if (entries.size() == LARGE_FOLDER) {
                     largeFolder.lock();

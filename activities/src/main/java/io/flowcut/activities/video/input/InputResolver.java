@@ -49,7 +49,7 @@ public final class InputResolver {
 
         Choices choices = new Choices(storage, footage);
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
-        List<Found> found = Checkpoint.withinTask(
+        List<Found> found = Checkpoint.onceInTask(
                 storage.artifacts(), "inputs " + inputs, progress, checkpoint -> find(inputs, choices, checkpoint));
         List<VideoSource> videos = new ArrayList<>();
         for (String id : new VideoIds(found, known).assign()) {
@@ -87,7 +87,7 @@ public final class InputResolver {
                 .orElseThrow(() ->
                         FlowCutException.badInput(shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
         if (entry.folder()) {
-            new FolderScan(storage.files(), place, checkpoint).scan().forEach(sink);
+            new FolderScan(storage, place, checkpoint).scan().forEach(sink);
             return;
         }
         // A shell's pattern names all files of a set.

@@ -1,5 +1,7 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.LongListing;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SignOfLife;
@@ -23,13 +25,16 @@ final class FolderVideos {
     private final Storage storage;
     private final Location folder;
     private final Clock clock;
+    private final StepProgress progress;
     private final Map<String, FileSystem.Entry> found = new HashMap<>();
 
-    FolderVideos(Storage storage, Location folder, Clock clock) {
+    FolderVideos(Storage storage, Location folder, Clock clock, StepProgress progress) {
+        this.progress = progress;
         this.storage = storage;
         this.folder = folder;
         this.clock = clock;
-        storage.files().list(folder, entry -> found.put(entry.location().name(), entry));
+        new LongListing(storage.files(), storage.artifacts(), progress)
+                .list(folder, entry -> found.put(entry.location().name(), entry));
     }
 
     /** @throws FlowCutException of type BadInput when there are none, one is missing, or the source leaves open which are meant */
@@ -40,7 +45,7 @@ final class FolderVideos {
             return FolderLayout.Frames.of(entries(List.of(names)));
         }
         return source.readsAsEarlier()
-                ? FolderLayout.Frames.of(entries(listing().withMasks().frames(storage.files(), folder)))
+                ? FolderLayout.Frames.of(entries(listing().withMasks().frames(storage, folder, progress)))
                 : layout().choose(source.settings());
     }
 
@@ -49,7 +54,7 @@ final class FolderVideos {
     }
 
     private FolderLayout layout() {
-        return new FolderLayout(storage.files(), folder, entries(listing().frames(storage.files(), folder)));
+        return new FolderLayout(storage.files(), folder, entries(listing().frames(storage, folder, progress)));
     }
 
     private List<FileSystem.Entry> entries(List<String> names) {

@@ -35,6 +35,8 @@ public record VideoProber(Storage storage, Clock clock) {
     /** Attempts after which the probe does without being divided. */
     private static final int MOST_LISTINGS = 3;
 
+    private static final StepProgress UNSHOWN = frames -> SignOfLife.give();
+
     public VideoProber(Storage storage) {
         this(storage, Clock.systemUTC());
     }
@@ -103,7 +105,7 @@ public record VideoProber(Storage storage, Clock clock) {
 
     /** Like {@link #probe(VideoSource, StepProgress)} without progress. */
     public VideoInfo probe(VideoSource source) {
-        return probe(source, frames -> SignOfLife.give());
+        return probe(source, UNSHOWN);
     }
 
     /**
@@ -115,7 +117,7 @@ public record VideoProber(Storage storage, Clock clock) {
         FileSystem.Entry entry = entry(source);
         StackProbe stack = new StackProbe(storage, entry, clock, progress);
         FolderLayout.Frames files = entry.folder()
-                ? new FolderVideos(storage, entry.location(), clock).frames(source)
+                ? new FolderVideos(storage, entry.location(), clock, progress).frames(source)
                 : FolderLayout.Frames.of(stack.files());
         ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, files.files(), source.choice());
         Optional<VideoInfo> known = cache.find(source);
@@ -193,19 +195,14 @@ public record VideoProber(Storage storage, Clock clock) {
     public Length length(VideoSource source) {
         FileSystem.Entry entry = entry(source);
         Selection selection = new Selection(source, storage.artifacts());
-        StackProbe stack = new StackProbe(storage, entry, clock, frames -> SignOfLife.give());
+        StackProbe stack = new StackProbe(storage, entry, clock, UNSHOWN);
         VideoIndex index;
         if (entry.folder()) {
-            index = new FolderVideos(storage, entry.location(), clock).unread(source);
+            index = new FolderVideos(storage, entry.location(), clock, UNSHOWN).unread(source);
         } else if (stack.applies()) {
             index = stack.probe(source, /* decodes= */ false).index();
         } else {
-            index = new FileProbe(
-                            storage,
-                            entry,
-                            selection,
-                            ProbeCache.unused(storage.artifacts()),
-                            frames -> SignOfLife.give())
+            index = new FileProbe(storage, entry, selection, ProbeCache.unused(storage.artifacts()), UNSHOWN)
                     .probe(FileProbe.Effort.COUNT)
                     .index();
         }
@@ -220,9 +217,9 @@ public record VideoProber(Storage storage, Clock clock) {
     public VideoSource asLabelled(VideoSource source, String digest) {
         FileSystem.Entry entry = entry(source);
         if (entry.folder()) {
-            return new FolderVideos(storage, entry.location(), clock).giving(digest, source);
+            return new FolderVideos(storage, entry.location(), clock, UNSHOWN).giving(digest, source);
         }
-        StackProbe stack = new StackProbe(storage, entry, clock, frames -> SignOfLife.give());
+        StackProbe stack = new StackProbe(storage, entry, clock, UNSHOWN);
         return stack.applies() ? stack.giving(digest, source).asStack() : source;
     }
 

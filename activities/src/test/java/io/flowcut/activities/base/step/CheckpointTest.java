@@ -118,4 +118,31 @@ class CheckpointTest {
         assertThat(list.apply(List.of("new", "other"), new FakeProgress(1))).containsExactly("new", "other");
         assertThat(store.reads()).isZero();
     }
+
+    @Test
+    void finishedWorkOfATaskIsNotRepeatedWhenTheWorkAfterItIsStopped() {
+        List<String> ran = new ArrayList<>();
+        BiFunction<String, StepProgress, List<Integer>> pass = (name, progress) -> Checkpoint.onceInTask(
+                store,
+                name,
+                progress,
+                checkpoint -> checkpoint.loop("items", 2, ArrayList::new, (all, i) -> {
+                    ran.add(name + i);
+                    all.add(i);
+                }));
+
+        List<List<Integer>> both =
+                Preemptions.survive(1, progress -> List.of(pass.apply("a", progress), pass.apply("b", progress)));
+
+        assertThat(both).containsExactly(List.of(0, 1), List.of(0, 1));
+        assertThat(ran).containsExactly("a0", "a1", "b0", "b1");
+    }
+
+    @Test
+    void shortWorkOfAFirstAttemptStoresNothing() {
+        String result = Checkpoint.onceInTask(store, "short", new FakeProgress(1), any -> "done");
+
+        assertThat(result).isEqualTo("done");
+        assertThat(store.size()).isZero();
+    }
 }

@@ -374,4 +374,22 @@ class ArtifactStoreTest {
                 .hasMessageContaining("s3://bucket/x: ")
                 .hasMessageContaining("refused");
     }
+
+    @Test
+    void aKeyThatWasJustLinkedIsRecalledUntilItIsRemovedOrItsObjectIsMissed() throws IOException {
+        ArtifactStore store = store("S3");
+        ArtifactRef ref = store.put(TEXT, HELLO);
+        store.link(KEY, ref);
+        store.remove(KEY);
+        assertThat(store.recall(KEY)).isEmpty();
+
+        store.link(KEY, ref);
+        Files.delete(object("S3", ref));
+
+        assertThat(store.recall(KEY)).contains(ref);
+        assertThat(store.find(KEY)).as("what other workers would find").isEmpty();
+        assertThatThrownBy(() -> store.verify(ref))
+                .isInstanceOfSatisfying(FlowCutException.class, ArtifactStoreTest::isLost);
+        assertThat(store.recall(KEY)).isEmpty();
+    }
 }
