@@ -8,6 +8,7 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.video.input.CountLimit;
 import io.flowcut.activities.video.probe.LengthLimit;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -119,6 +120,10 @@ final class PlanCommand extends BaseCommand {
         long count = isGiven("--videos") ? videos : sample.videosOf(frames);
         if (isGiven("--videos")) {
             checkLength(frames / count);
+        }
+        CountLimit limit = CountLimit.ofThisProcess();
+        if (count > limit.videos()) {
+            note("a process like this one would refuse the job: " + limit.refusal());
         }
         double workerHours = frames * sample.secondsPerFrame() / 3600;
         Optional<JobUsage> usage = sample.usage(frames, count);

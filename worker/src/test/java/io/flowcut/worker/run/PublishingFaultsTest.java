@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
+import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.step.WorkProgress;
@@ -21,6 +22,8 @@ import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.S3Server;
@@ -404,6 +407,24 @@ class PublishingFaultsTest {
                 .contains(OutputNames.SUMMARY)
                 .filteredOn(name -> name.contains(OutputNames.MASKS))
                 .hasSize(4);
+    }
+
+    @Test
+    void publishingThatIsStoppedAfterEachVideoOfRunJsonEndsWithTheRightDigests() {
+        storage = open(new Storage(options("")));
+        direct = DiskFiles.FAST;
+        out = Location.of(folder.resolve("out"));
+        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
+                .stub(DatasetActivities.class);
+        StagedLabels labels = stagedOverEarlierLabels();
+
+        Preemptions.surviveEach(
+                "videos described", progress -> RequestedLabels.publish(labels, storage, CONFIG, progress));
+
+        LabelRun run = LabelRun.find(direct, out).orElseThrow();
+        assertThat(run.videos()).hasSize(2);
+        assertThat(run.digests().segments()).isEqualTo(new LabelFiles(direct).digest(out.uri(), OutputNames.SEGMENTS));
     }
 
     @Test

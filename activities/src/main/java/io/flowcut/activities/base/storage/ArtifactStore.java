@@ -261,12 +261,10 @@ public class ArtifactStore implements RecordStore {
         return found;
     }
 
-    /** The same with at most half the requests: it does not ask whether the objects are still there. */
+    /** The same with half the requests: it does not ask whether the objects are still there. */
     public Map<String, ArtifactRef> links(List<String> keys) {
         Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
-        forEach(
-                new LinkedHashSet<>(keys),
-                key -> recent.linked(key).or(() -> readLink(keyFile(key))).ifPresent(ref -> found.put(key, ref)));
+        forEach(new LinkedHashSet<>(keys), key -> readLink(keyFile(key)).ifPresent(ref -> found.put(key, ref)));
         return found;
     }
 

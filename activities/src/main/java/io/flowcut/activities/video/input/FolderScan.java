@@ -48,6 +48,7 @@ final class FolderScan {
     private final FileSystem files;
     private final LongListing folders;
     private final Location input;
+    private final CountLimit limit;
     private final Checkpoint checkpoint;
     private final ReentrantLock largeFolder = new ReentrantLock();
     private final List<Found> found;
@@ -61,7 +62,8 @@ final class FolderScan {
     /** @param identity is the same however the folder is reached */
     private record Listed(String identity, FolderListing listing) {}
 
-    FolderScan(Storage storage, Location input, Checkpoint checkpoint) {
+    FolderScan(Storage storage, Location input, CountLimit limit, Checkpoint checkpoint) {
+        this.limit = limit;
         files = storage.files();
         folders = new LongListing(files, storage.artifacts(), checkpoint.progress());
         this.input = input;
@@ -195,6 +197,7 @@ final class FolderScan {
 
     /** In S3 each folder takes a request, so the next ones are listed together. */
     private void visitMembers(Location folder, List<String> members, Set<String> videoFiles) {
+        limit.check(input.toString(), checkpoint.once(this::videos) + videoFiles.size());
         Supplier<Map<String, Optional<Listed>>> none = HashMap::new;
         checkpoint.loop("files and folders searched", members.size(), none, (ahead, i) -> {
             String name = members.get(i);

@@ -26,11 +26,17 @@ import java.util.function.Consumer;
 public final class InputResolver {
     private final Storage storage;
     private final FootageConfig footage;
+    private final CountLimit limit;
 
     private final Map<String, String> prompts = new HashMap<>();
 
     /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
+        this(storage, footage, CountLimit.ofThisProcess());
+    }
+
+    InputResolver(Storage storage, FootageConfig footage, CountLimit limit) {
+        this.limit = limit;
         this.footage = footage;
         this.storage = storage;
     }
@@ -71,11 +77,13 @@ public final class InputResolver {
     private List<Found> find(List<String> inputs, Choices choices, Checkpoint checkpoint) {
         ManifestReader manifests = new ManifestReader(storage, choices, checkpoint);
         StackSets sets = new StackSets(storage.files(), checkpoint);
-        return checkpoint.loop(
-                "inputs searched",
-                inputs,
-                ArrayList::new,
-                (found, input) -> resolveOne(input, manifests, sets, found::add, checkpoint));
+        return checkpoint.loop("inputs searched", inputs, ArrayList::new, (found, input) -> {
+            Consumer<Found> sink = video -> {
+                found.add(video);
+                limit.check(input, found.size());
+            };
+            resolveOne(input, manifests, sets, sink, checkpoint);
+        });
     }
 
     private void resolveOne(
@@ -87,7 +95,7 @@ public final class InputResolver {
                 .orElseThrow(() ->
                         FlowCutException.badInput(shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
         if (entry.folder()) {
-            new FolderScan(storage, place, checkpoint).scan().forEach(sink);
+            new FolderScan(storage, place, limit, checkpoint).scan().forEach(sink);
             return;
         }
         // A shell's pattern names all files of a set.

@@ -1,9 +1,11 @@
 package io.flowcut.activities.video.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.LocalStorage;
@@ -106,6 +108,40 @@ class FolderScanTest {
                 new InputResolver(storage, FootageConfig.DEFAULT).resolve(inputs, new KnownVideos(), progress);
 
         assertThat(Preemptions.survive(1, search)).hasSize(47).isEqualTo(search.apply(done -> {}));
+    }
+
+    @Test
+    void aJobOfMoreVideosThanFitIntoTheHeapIsRefusedBeforeTheRestIsRead() throws IOException {
+        CountLimit limit = new CountLimit(1000);
+        InputResolver resolver = new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT, limit);
+        Function<Path, List<VideoSource>> search =
+                input -> resolver.resolve(List.of(input.toString()), new KnownVideos(), done -> {});
+        Path clips = Files.createDirectory(folder.resolve("clips"));
+        Files.createFile(clips.resolve("a.mp4"));
+        Files.createFile(clips.resolve("b.mp4"));
+        assertThat(search.apply(clips)).hasSize(2);
+
+        Files.createFile(clips.resolve("c.mp4"));
+        Path list = Files.writeString(folder.resolve("list.txt"), "a.mp4\nb.mp4\nc.mp4\n{malformed\n");
+
+        for (Path input : List.of(clips, list)) {
+            assertThatThrownBy(() -> search.apply(input))
+                    .hasMessageStartingWith(input + ": too many videos for one job: 2 fit");
+        }
+    }
+
+    @Test
+    void framesOfAnUnusualKindAreIdentifiedByWorkersThatEachLookAtOneGroup() throws IOException {
+        for (int number = 0; number < 40; number++) {
+            frame(number + ".bmp");
+        }
+        Storage storage = new LocalStorage(new MemoryStore());
+        Location place = Location.of(folder);
+
+        List<String> frames = Preemptions.survive(
+                1, progress -> FolderListing.of(storage.files(), place).frames(storage, place, progress));
+
+        assertThat(frames).hasSize(40).startsWith("0.bmp").endsWith("39.bmp");
     }
 
     private Path frame(String name) throws IOException {
