@@ -23,6 +23,7 @@ import json
 import os
 import pathlib
 import random
+import statistics
 import sys
 import time
 from typing import Any
@@ -168,6 +169,16 @@ def one_and_two_workers(given: argparse.Namespace, out: pathlib.Path, settings: 
     return compare(runs["one"], runs["two"])
 
 
+def label_in_both(s3: DistantS3, videos: pathlib.Path, pair: int, options: list[str]) -> dict[str, Run]:
+    runs = {}
+    for place, spell in (("disk", str), ("S3", s3.uri)):
+        output, before = videos.with_name(f"{place}-{pair}") / "labels", s3.requests()
+        scratch = f"--set=storage.scratch={s3.folder / f'scratch-{videos.parent.name}-{place}-{pair}'}"
+        cost = flowcut("label", spell(videos), "--out", spell(output), "--quiet", scratch, *options)
+        runs[place] = Run(*cost, requests=s3.requests() - before, labels=digest(output))
+    return runs
+
+
 def disk_and_s3(given: argparse.Namespace, out: pathlib.Path, settings: dict[str, str]) -> bool:
     s3, same = DistantS3(out), True
     options = [f"--set={key}={value}" for key, value in settings.items()]
@@ -175,16 +186,15 @@ def disk_and_s3(given: argparse.Namespace, out: pathlib.Path, settings: dict[str
         for name, frames, clips in (("frame", given.frames, 0), ("clip", 0, given.clips)):
             if not frames + clips:
                 continue
-            videos, runs = generate(s3.bucket / name / "videos", frames, clips, given.size), {}
-            for place, spell in (("disk", str), ("S3", s3.uri)):
-                output, before = s3.bucket / name / place / "labels", s3.requests()
-                scratch = f"--set=storage.scratch={out / f'scratch-{name}-{place}'}"
-                cost = flowcut("label", spell(videos), "--out", spell(output), "--quiet", scratch, *options)
-                runs[place] = Run(*cost, requests=s3.requests() - before, labels=digest(output))
-            show(runs)
-            slower, each = runs["S3"].seconds / runs["disk"].seconds, runs["S3"].requests / (frames + clips)
-            print(f"S3 takes {slower:.2f} times as long, with {each:.2f} requests a {name}")
-            same &= compare(runs["disk"], runs["S3"])
+            videos, ratios = generate(s3.bucket / name / "videos", frames, clips, given.size), []
+            for pair in range(given.pairs):
+                runs = label_in_both(s3, videos, pair, options)
+                show(runs)
+                ratios.append(runs["S3"].seconds / runs["disk"].seconds)
+                each = runs["S3"].requests / (frames + clips)
+                print(f"S3 takes {ratios[-1]:.2f} times as long, with {each:.2f} requests a {name}")
+                same &= compare(runs["disk"], runs["S3"])
+            print(f"the median is {statistics.median(ratios):.2f}, from {min(ratios):.2f} to {max(ratios):.2f}")
     return same
 
 
@@ -199,6 +209,7 @@ def main() -> None:
     parser.add_argument("--size", help="of the frames")
     parser.add_argument("--workers", type=int, default=2, help="of the soak")
     parser.add_argument("--every", type=float, default=120, help="seconds from one kill to the next")
+    parser.add_argument("--pairs", type=int, default=5, help="of runs on a disk and in S3")
     parser.add_argument("--delay", type=float, default=25, help="milliseconds that each request to S3 waits")
     frames, clips, size = SIZES[parser.parse_intermixed_args().benchmark]
     parser.set_defaults(frames=frames, clips=clips, size=size)

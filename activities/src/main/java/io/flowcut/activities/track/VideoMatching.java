@@ -35,11 +35,8 @@ public record VideoMatching(ArtifactStore store) {
     /** To be raised when segments or tracks change for the same masks. */
     public static final int VERSION = 23;
 
-    /** What is added to the key for each artifact. */
-    private static final String CHUNKS = ".chunks";
-
-    private static final String TRACKS = ".tracks";
-    private static final String SEGMENTS = ".segments";
+    /** Added to the key for what was {@link Found}. */
+    private static final String RESULT = ".result";
 
     /** Keys that are looked up at a time. */
     private static final int LOOKED_UP = 256;
@@ -186,14 +183,13 @@ public record VideoMatching(ArtifactStore store) {
     }
 
     private Optional<Found> find(String key) {
-        return StoredJson.find(store, key, Counts.class).flatMap(counts -> {
-            Map<String, ArtifactRef> found = store.findAll(List.of(key + CHUNKS, key + TRACKS, key + SEGMENTS));
-            ArtifactRef chunks = found.get(key + CHUNKS);
-            ArtifactRef tracks = found.get(key + TRACKS);
-            ArtifactRef segments = found.get(key + SEGMENTS);
-            return chunks == null || tracks == null || segments == null
+        return StoredJson.find(store, key + RESULT, Found.class).flatMap(stored -> {
+            Optional<ArtifactRef> chunks = store.present(stored.chunks());
+            Optional<ArtifactRef> tracks = store.present(stored.tracks());
+            Optional<ArtifactRef> segments = store.present(stored.segments());
+            return chunks.isEmpty() || tracks.isEmpty() || segments.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Found(chunks, tracks, segments, counts));
+                    : Optional.of(new Found(chunks.get(), tracks.get(), segments.get(), stored.counts()));
         });
     }
 
@@ -204,12 +200,7 @@ public record VideoMatching(ArtifactStore store) {
     }
 
     private Found keep(String key, Found made) {
-        // The order does not matter, since a result counts only with all four.
-        store.together(
-                () -> store.link(key + CHUNKS, made.chunks()),
-                () -> store.link(key + SEGMENTS, made.segments()),
-                () -> store.link(key + TRACKS, made.tracks()),
-                () -> StoredJson.keep(store, key, made.counts()));
+        StoredJson.keep(store, key + RESULT, made);
         return made;
     }
 

@@ -19,7 +19,7 @@ record JobUsage(double requests, double activities, double events) {
     private static final JobUsage JOB_OF_FILES = new JobUsage(58, 4, 9);
 
     /** With its probe, plan, search for shots, matching and export. */
-    private static final JobUsage VIDEO = new JobUsage(33, 5, 10);
+    private static final JobUsage VIDEO = new JobUsage(28, 5, 10);
 
     private static final List<Step> OF_EVERY_VIDEO = List.of(Step.PROBE, Step.OBJECTS, Step.MATCHING);
     private static final JobUsage FURTHER_VIDEO_STAGE = new JobUsage(8, 1, 1);

@@ -240,10 +240,14 @@ public class ArtifactStore implements RecordStore {
 
     /** What the step with this key produced, when it finished before and the object is still there. */
     public Optional<ArtifactRef> find(String key) {
-        return readLink(keyFile(key))
-                .filter(ref -> files.stat(object(ref.sha256()))
-                        .filter(object -> object.size() == ref.size())
-                        .isPresent());
+        return readLink(keyFile(key)).flatMap(this::present);
+    }
+
+    /** An object that a stored result refers to, if it is still there. Its URI is made anew, for the store may have moved. */
+    public Optional<ArtifactRef> present(ArtifactRef ref) {
+        return files.stat(object(ref.sha256()))
+                .filter(object -> object.size() == ref.size())
+                .map(object -> reference(ref.mediaType(), ref.sha256(), ref.size()));
     }
 
     /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * linked, since the next step of a short video often runs here too. Thread-safe.
  */
 final class RecentObjects {
-    private static final int LARGEST = 512 << 10;
+    private static final int LARGEST = 1 << 20;
     private static final long BYTES = 32 << 20;
 
     /** What an entry takes beside its content. */

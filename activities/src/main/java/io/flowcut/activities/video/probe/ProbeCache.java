@@ -24,10 +24,10 @@ import java.util.function.Supplier;
  * @param settled whether the files are old enough to be remembered
  */
 record ProbeCache(ArtifactStore store, String key, boolean settled) {
-    private static final String VERSION = "probe-9";
-    private static final String INDEX = "index";
-    private static final String DISTINCT = "distinct";
+    private static final String VERSION = "probe-10";
     private static final Duration SETTLED = Duration.ofSeconds(3);
+
+    private record Remembered(Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct) {}
 
     /** Looks at files, not into them. Each choice of frames and pixels is remembered by itself. */
     static ProbeCache of(ArtifactStore store, Clock clock, List<Entry> files, Optional<VideoSource.Choice> choice) {
@@ -52,9 +52,10 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
 
     /** What was found out, if it is remembered and its indices are still in the store. */
     Optional<VideoInfo> find(VideoSource source) {
-        return StoredJson.find(store, key, Probed.class).flatMap(probed -> {
-            Optional<ArtifactRef> distinct = probed.viewDigest() == null ? Optional.empty() : store.find(key(DISTINCT));
-            return store.find(key(INDEX))
+        return StoredJson.find(store, key, Remembered.class).flatMap(known -> {
+            Probed probed = known.probed();
+            Optional<ArtifactRef> distinct = known.distinct().flatMap(store::present);
+            return store.present(known.index())
                     .filter(index -> distinct.isPresent() || probed.viewDigest() == null)
                     .map(index -> probed.info(source, index, distinct));
         });
@@ -62,11 +63,7 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
 
     void remember(Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct) {
         if (settled) {
-            // The order does not matter, since a result counts only with its indices.
-            store.together(
-                    () -> store.link(key(INDEX), index),
-                    () -> distinct.ifPresent(found -> store.link(key(DISTINCT), found)),
-                    () -> StoredJson.keep(store, key, probed));
+            StoredJson.keep(store, key, new Remembered(probed, index, distinct));
         }
     }
 
