@@ -3,12 +3,12 @@
 
     tools/benchmarks/large_jobs.py soak OUT [--frames 200000] [--clips 2000] [--size 160x120] [--every 120]
     tools/benchmarks/large_jobs.py workers OUT [--frames 20000] [--clips 0] [--size 640x480]
-    tools/benchmarks/large_jobs.py s3 OUT [--frames 3000] [--clips 40] [--size 320x240]
+    tools/benchmarks/large_jobs.py s3 OUT [--frames 3000] [--clips 40] [--size 320x240] [--pairs 5]
 
 soak     labels a recording and the clips in one job, on Temporal and S3: a tenth of them, all, and all again while a
          worker is killed every so many seconds, and once each during the assembly and publishing.
 workers  labels them on a shared disk, with one worker of one core and then with two.
-s3       labels the recording and the clips in one process each, on a disk and in S3.
+s3       labels the recording and the clips in one process each, on a disk and in S3 in turn.
 
 Settings follow as KEY=VALUE, such as dataset.layout=files; the layout is packed otherwise. The exit code is 1 when
 labels differ that should be the same. It needs NumPy, OpenCV and the servers that cluster.py names. OUT must not be

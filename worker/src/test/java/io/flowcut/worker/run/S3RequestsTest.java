@@ -81,9 +81,9 @@ class S3RequestsTest {
     }
 
     @Test
-    void aFurtherClipTakesAtMostFiftyRequests() throws Exception {
+    void aFurtherClipTakesAtMostFortyRequests() throws Exception {
         assertThat(least).isLessThanOrEqualTo(150);
-        assertThat(requests("three", 3, SHORT) - least).isLessThanOrEqualTo(2 * 50);
+        assertThat(requests("three", 3, SHORT) - least).isLessThanOrEqualTo(2 * 40);
     }
 
     @Test

@@ -74,6 +74,11 @@ public final class Sha256 {
         return this;
     }
 
+    public Sha256 texts(List<String> texts) {
+        texts.forEach(this::text);
+        return this;
+    }
+
     /** Adds what tells that a file is unchanged, without reading it. */
     public Sha256 state(FileSystem.Entry file) {
         return text(file.location().uri()).text(file.size() + " " + file.modified() + " " + file.stamp());
@@ -106,10 +111,5 @@ public final class Sha256 {
     /** The digest; starts anew. */
     public String hex() {
         return finish(digest);
-    }
-
-    public Sha256 texts(List<String> texts) {
-        texts.forEach(this::text);
-        return this;
     }
 }
