@@ -209,7 +209,6 @@ final class JsonAssembly {
         }
         JsonPieces file = pass < 2 ? resumable.annotations() : resumable.segments();
         if (file.isDropping()) {
-
             writer.skip(from.counts());
             file.goOn();
         } else if (file.openBytes() >= sizes.piece()) {

@@ -127,7 +127,6 @@ public record VideoProber(Storage storage, Clock clock) {
         Selection selection = new Selection(source, storage.artifacts());
         boolean whole = !source.settings().restricts();
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
-
         if (entry.folder()) {
             Function<Boolean, Result> read =
                     decodes -> FolderProbe.probe(storage, files, cache, decodes, whole, progress);
