@@ -10,7 +10,6 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.TrackMask;
@@ -102,7 +101,7 @@ public final class CheckedTracks {
      * @param found the outcomes of its videos
      */
     public CheckedTracks(FileSystem files, String output, ArtifactStore store, ArtifactRef found) {
-        this(files, output, store, found, done -> SignOfLife.give());
+        this(files, output, store, found, StepProgress.UNSHOWN);
     }
 
     /** The same for a step that resumes while it reads and applies them. It must not {@link #put} any. */

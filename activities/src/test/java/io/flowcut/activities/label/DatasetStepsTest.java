@@ -9,6 +9,7 @@ import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
@@ -314,7 +315,14 @@ class DatasetStepsTest {
         int frames = Checkpoint.WORTHWHILE;
         VideoResult video = result("a", frames, List.of(track(1, 3)));
         MaskExport export = new MaskExport(store, info -> new ComputedList<>(frames, FrameSource::numbered));
-        Preemptions.survive(300, progress -> export.process(video, OutputFolder.of(out), progress));
+        // The first report is that of the one track.
+        StepProgress stopped = Preemptions.drainedAfter(1 + frames - 5, 1);
+        assertThatThrownBy(() -> export.process(video, OutputFolder.of(out), stopped))
+                .isInstanceOf(StepStoppedException.class);
+
+        FakeProgress second = new FakeProgress(2);
+        export.process(video, OutputFolder.of(out), second);
+        assertThat(second.reported).hasSize(5);
         assertThat(out.resolve("masks/a").toFile().list()).hasSize(frames);
         assertThat(PalettePng.read(out.resolve("masks/a/00003.png")).objects()).containsOnlyKeys(1);
 

@@ -168,10 +168,21 @@ class PublishingFaultsTest {
         assertThat(files().containsKey(OutputNames.ANNOTATIONS)).isEqualTo(!packed);
     }
 
-    private void failEveryCall(Publisher job, Faults.Kind... kinds) throws Exception {
+    private void startActivities() {
         FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
         dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
                 .stub(DatasetActivities.class);
+    }
+
+    private void startOnADiskWithoutFaults() {
+        storage = open(new Storage(options("")));
+        direct = DiskFiles.FAST;
+        out = Location.of(folder.resolve("out"));
+        startActivities();
+    }
+
+    private void failEveryCall(Publisher job, Faults.Kind... kinds) throws Exception {
+        startActivities();
         Runnable attempt = switch (job) {
             case LABEL -> label();
             case LABEL_VIDEOS -> labelVideos();
@@ -384,9 +395,7 @@ class PublishingFaultsTest {
         storage = open(new Storage(options(server.endpoint())));
         direct = storage.files();
         out = Location.of("s3://" + S3Server.BUCKET + "/out");
-        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
-        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
-                .stub(DatasetActivities.class);
+        startActivities();
         StagedLabels labels = stagedOverEarlierLabels();
 
         // The service has given the attempt up while it copies, and a clean-up runs beside it.
@@ -411,12 +420,7 @@ class PublishingFaultsTest {
 
     @Test
     void publishingThatIsStoppedAfterEachVideoOfRunJsonEndsWithTheRightDigests() {
-        storage = open(new Storage(options("")));
-        direct = DiskFiles.FAST;
-        out = Location.of(folder.resolve("out"));
-        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
-        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
-                .stub(DatasetActivities.class);
+        startOnADiskWithoutFaults();
         StagedLabels labels = stagedOverEarlierLabels();
 
         Preemptions.surviveEach(
@@ -429,12 +433,7 @@ class PublishingFaultsTest {
 
     @Test
     void labelsThatLostFilesAreCompletedOrRefusedButNeverDone() {
-        storage = open(new Storage(options("")));
-        direct = DiskFiles.FAST;
-        out = Location.of(folder.resolve("out"));
-        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
-        dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
-                .stub(DatasetActivities.class);
+        startOnADiskWithoutFaults();
 
         // A submitted job writes straight to its folder, over a longer video of the same id and beside masks of the
         // user's own.

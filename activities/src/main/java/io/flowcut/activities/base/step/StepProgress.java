@@ -1,11 +1,15 @@
 package io.flowcut.activities.base.step;
 
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.video.StepStats;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
 /** How a running step reports how far it is, and learns that it shall stop. */
 public interface StepProgress {
+    /** For work that only shows that it is alive, and does not resume. */
+    StepProgress UNSHOWN = frames -> SignOfLife.give();
+
     /**
      * Reports the finished frames, and that the step is alive; cheap enough for every frame.
      *

@@ -251,7 +251,7 @@ public class ArtifactStore implements RecordStore {
     }
 
     /**
-     * The same without a request where this process has just linked the key. It is only for a result that the caller reads itself, and that
+     * {@link #find} without a request where this process has just linked the key. It is only for a result that the caller reads itself, and that
      * any other worker computes again if it is lost.
      */
     public Optional<ArtifactRef> recall(String key) {

@@ -175,6 +175,7 @@ final class FolderScan {
         members.sort(new NaturalOrder());
 
         int before = checkpoint.once(this::videos);
+        limit.check(input.toString(), before + listing.videos().size());
         visitMembers(folder, members, Set.copyOf(listing.videos()));
         List<String> rest = new ArrayList<>(others.rest());
         StackSets sets = new StackSets(files, checkpoint);
@@ -197,7 +198,6 @@ final class FolderScan {
 
     /** In S3 each folder takes a request, so the next ones are listed together. */
     private void visitMembers(Location folder, List<String> members, Set<String> videoFiles) {
-        limit.check(input.toString(), checkpoint.once(this::videos) + videoFiles.size());
         Supplier<Map<String, Optional<Listed>>> none = HashMap::new;
         checkpoint.loop("files and folders searched", members.size(), none, (ahead, i) -> {
             String name = members.get(i);

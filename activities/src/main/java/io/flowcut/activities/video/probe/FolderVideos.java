@@ -4,7 +4,6 @@ import io.flowcut.activities.base.step.LongListing;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameTimes;
@@ -131,7 +130,7 @@ final class FolderVideos {
                                     unused,
                                     /* decodes= */ true,
                                     /* whole= */ false,
-                                    any -> SignOfLife.give())
+                                    StepProgress.UNSHOWN)
                             .digest())
                     .equals(digest);
         } catch (FlowCutException e) {

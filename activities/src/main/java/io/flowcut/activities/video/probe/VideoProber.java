@@ -3,7 +3,6 @@ package io.flowcut.activities.video.probe;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Tiff;
@@ -34,8 +33,6 @@ public record VideoProber(Storage storage, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(VideoProber.class);
     /** Attempts after which the probe does without being divided. */
     private static final int MOST_LISTINGS = 3;
-
-    private static final StepProgress UNSHOWN = frames -> SignOfLife.give();
 
     public VideoProber(Storage storage) {
         this(storage, Clock.systemUTC());
@@ -105,7 +102,7 @@ public record VideoProber(Storage storage, Clock clock) {
 
     /** Like {@link #probe(VideoSource, StepProgress)} without progress. */
     public VideoInfo probe(VideoSource source) {
-        return probe(source, UNSHOWN);
+        return probe(source, StepProgress.UNSHOWN);
     }
 
     /**
@@ -194,14 +191,15 @@ public record VideoProber(Storage storage, Clock clock) {
     public Length length(VideoSource source) {
         FileSystem.Entry entry = entry(source);
         Selection selection = new Selection(source, storage.artifacts());
-        StackProbe stack = new StackProbe(storage, entry, clock, UNSHOWN);
+        StackProbe stack = new StackProbe(storage, entry, clock, StepProgress.UNSHOWN);
         VideoIndex index;
         if (entry.folder()) {
-            index = new FolderVideos(storage, entry.location(), clock, UNSHOWN).unread(source);
+            index = new FolderVideos(storage, entry.location(), clock, StepProgress.UNSHOWN).unread(source);
         } else if (stack.applies()) {
             index = stack.probe(source, /* decodes= */ false).index();
         } else {
-            index = new FileProbe(storage, entry, selection, ProbeCache.unused(storage.artifacts()), UNSHOWN)
+            index = new FileProbe(
+                            storage, entry, selection, ProbeCache.unused(storage.artifacts()), StepProgress.UNSHOWN)
                     .probe(FileProbe.Effort.COUNT)
                     .index();
         }
@@ -216,9 +214,9 @@ public record VideoProber(Storage storage, Clock clock) {
     public VideoSource asLabelled(VideoSource source, String digest) {
         FileSystem.Entry entry = entry(source);
         if (entry.folder()) {
-            return new FolderVideos(storage, entry.location(), clock, UNSHOWN).giving(digest, source);
+            return new FolderVideos(storage, entry.location(), clock, StepProgress.UNSHOWN).giving(digest, source);
         }
-        StackProbe stack = new StackProbe(storage, entry, clock, UNSHOWN);
+        StackProbe stack = new StackProbe(storage, entry, clock, StepProgress.UNSHOWN);
         return stack.applies() ? stack.giving(digest, source).asStack() : source;
     }
 
