@@ -77,7 +77,6 @@
     <commons.io.version>2.16.1</commons.io.version>
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
-    <kryo.version>5.7.1</kryo.version>
     <twelvemonkeys.version>3.15.0</twelvemonkeys.version>
     <parquet.floor.version>2.3</parquet.floor.version>
     <mlflow.version>2.17.2</mlflow.version>

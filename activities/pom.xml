@@ -52,18 +52,6 @@
       <version>${caffeine.version}</version>
     </dependency>
     <dependency>
-      <!-- Writes the state of a long step into its checkpoint. -->
-      <groupId>com.esotericsoftware</groupId>
-      <artifactId>kryo</artifactId>
-      <version>${kryo.version}</version>
-    </dependency>
-    <dependency>
-      <!-- Its SHA-256 can be continued by another process, and the platform's cannot. -->
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-      <version>${bouncycastle.version}</version>
-    </dependency>
-    <dependency>
       <!-- OpenCV reads a TIFF stack only from memory or from its first page on. -->
       <groupId>com.twelvemonkeys.imageio</groupId>
       <artifactId>imageio-tiff</artifactId>

@@ -2,13 +2,13 @@ package io.flowcut.activities.assembly;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
-import io.flowcut.activities.base.storage.FileBatches;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.formats.labels.LabelFile;
@@ -36,7 +36,6 @@ import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,6 +51,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 
 /**
@@ -61,7 +61,6 @@ import java.util.function.ToIntFunction;
 final class AnnotatedSelector {
     private static final Set<LabelFormat> FORMATS =
             EnumSet.of(LabelFormat.YOLO, LabelFormat.COCO, LabelFormat.YTVIS, LabelFormat.LABELME, LabelFormat.VOC);
-    private static final StepKey MEASURE = StepKey.of("image facts", 1);
     private static final int NAMED = 3;
 
     private final Storage storage;
@@ -143,11 +142,7 @@ final class AnnotatedSelector {
                 empty++;
             }
         }
-        FileBatches.read(storage.artifacts(), MEASURE, List.copyOf(stills.keySet()), this::measure, (file, facts) -> {
-            for (Source image : stills.getOrDefault(file, List.of())) {
-                addImage(set, file.location(), facts, List.copyOf(labels(image)), writer);
-            }
-        });
+        addImages(set, stills, writer);
         if (writer.isEmpty() && !missing.isEmpty()) {
             throw badInput(
                     place, "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
@@ -158,11 +153,30 @@ final class AnnotatedSelector {
         return byImage.getOrDefault(image, List.of());
     }
 
-    /** The width, the height and the digest of an image, as text. */
-    private byte[] measure(FileSystem.Entry file) {
+    private record Measured(FrameSize size, String digest) {}
+
+    private void addImages(LabelSet set, Map<FileSystem.Entry, List<Source>> stills, SelectionWriter writer) {
+        long largest =
+                stills.keySet().stream().mapToLong(FileSystem.Entry::size).max().orElse(0);
+        for (List<FileSystem.Entry> group : Iterables.partition(stills.keySet(), Parallel.filesInMemory(largest))) {
+            Map<FileSystem.Entry, Measured> measured = new ConcurrentHashMap<>();
+            Parallel.forEach(group.get(0).location(), group, file -> measured.put(file, measure(file)));
+            for (FileSystem.Entry file : group) {
+                for (Source image : stills.getOrDefault(file, List.of())) {
+                    addImage(
+                            set,
+                            file.location(),
+                            Objects.requireNonNull(measured.get(file)),
+                            List.copyOf(labels(image)),
+                            writer);
+                }
+            }
+        }
+    }
+
+    private Measured measure(FileSystem.Entry file) {
         try (StillImage image = new StillImage(storage, file.location())) {
-            FrameSize size = image.size();
-            return (size.width() + " " + size.height() + " " + image.digest()).getBytes(StandardCharsets.US_ASCII);
+            return new Measured(image.size(), image.digest());
         }
     }
 
@@ -211,17 +225,15 @@ final class AnnotatedSelector {
         return !frame.objects().isEmpty();
     }
 
-    /** @param measured what {@link #measure} gave */
-    private void addImage(LabelSet set, Location file, byte[] measured, List<Label> labels, SelectionWriter writer) {
+    private void addImage(LabelSet set, Location file, Measured measured, List<Label> labels, SelectionWriter writer) {
         progress.finished(++read);
-        String[] facts = new String(measured, StandardCharsets.US_ASCII).split(" ");
-        FrameSize size = new FrameSize(Integer.parseInt(facts[0]), Integer.parseInt(facts[1]));
+        FrameSize size = measured.size();
         AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, /* tracked= */ false);
         if (count(set, frame, labels)) {
             writer.add(frame.with(frame));
             String id = VideoIds.safe(Location.stem(file.name()));
             String split = DatasetFiles.split(set.folder().root(), file);
-            writer.endVideo(id, file.uri(), facts[2], 1, size, frame.ignored(), split);
+            writer.endVideo(id, file.uri(), measured.digest(), 1, size, frame.ignored(), split);
         }
     }
 

@@ -1,12 +1,9 @@
 package io.flowcut.activities.classes;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.output.Outcomes;
@@ -34,51 +31,49 @@ public record TrackClusters(ArtifactStore store) {
     private static final int RESTARTS = 10;
     private static final int ITERATIONS = 50;
 
-    /** The same outcomes with named tracks. Videos are in memory one page at a time. */
+    /** The same outcomes with named tracks. Videos are in memory one page at a time, and another attempt goes on with the next page. */
     public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
-        String key = StepKey.of("clusters", 1)
-                .input(recorded)
-                .input(Json.text(config))
-                .hex();
-        return Checkpoint.run(
-                store, key, /* resumes= */ true, progress, checkpoint -> cluster(recorded, config, checkpoint));
+        Classifier classifier =
+                classifier(sample(recorded, progress), config.classes().clusters());
+        ArtifactRef stored = StoredJson.write(store, classifier);
+        TrackNaming naming = new TrackNaming(store, config, progress);
+        return new Outcomes(store)
+                .replace(recorded, video -> Optional.of(naming.cluster(video, classifier, stored)), progress);
     }
 
-    private ArtifactRef cluster(ArtifactRef recorded, PipelineConfig config, Checkpoint checkpoint) {
-        List<String> names =
-                ClassDefinitions.clusters(config.classes().clusters()).names();
+    private static Classifier classifier(List<Embedding> sample, int clusters) {
+        List<String> names = ClassDefinitions.clusters(clusters).names();
         List<Classifier.Prototype> centres = new ArrayList<>();
-        for (Embedding centre : checkpoint.once(() -> centres(sample(recorded, checkpoint), names.size()))) {
+        for (Embedding centre : centres(sample, names.size())) {
             centres.add(new Classifier.Prototype(names.get(centres.size()), true, centre));
         }
-        Classifier classifier = new Classifier(centres, 0, -1);
-        ArtifactRef stored = StoredJson.write(store, classifier);
-        TrackNaming naming = new TrackNaming(store, config, checkpoint.progress());
-        return new Outcomes(store)
-                .replace(recorded, video -> Optional.of(naming.cluster(video, classifier, stored)), checkpoint);
+        return new Classifier(centres, 0, -1);
     }
 
-    private static final class Sample {
-        private final List<Embedding> taken = new ArrayList<>();
-        private long seen;
-    }
-
-    private List<Embedding> sample(ArtifactRef recorded, Checkpoint checkpoint) {
+    private List<Embedding> sample(ArtifactRef recorded, StepProgress progress) {
         Outcomes outcomes = new Outcomes(store);
         long tracks = outcomes.from(0, recorded)
                 .flatMap(outcome -> outcome.result().stream())
                 .mapToLong(VideoResult::trackCount)
                 .sum();
         long stride = Math.max(1, (tracks + SAMPLE - 1) / SAMPLE);
-        Sample whole = checkpoint.loop("videos sampled", outcomes.labelled(recorded), Sample::new, (sample, video) -> {
-            for (Embedding embedding :
-                    JsonLines.read(store, video.naming().orElseThrow().embeddings(), Embedding.class)) {
-                if (sample.seen++ % stride == 0) {
-                    sample.taken.add(embedding);
+        List<Embedding> sample = new ArrayList<>();
+        long seen = 0;
+        StepProgress sampled = progress.tally("videos sampled");
+        for (VideoResult video :
+                Outcomes.prefetched(store, outcomes.labelled(recorded), one -> List.of(embeddings(one)))) {
+            for (Embedding embedding : JsonLines.read(store, embeddings(video), Embedding.class)) {
+                if (seen++ % stride == 0) {
+                    sample.add(embedding);
                 }
             }
-        });
-        return whole.taken;
+            sampled.finished(0);
+        }
+        return sample;
+    }
+
+    private static ArtifactRef embeddings(VideoResult video) {
+        return video.naming().orElseThrow().embeddings();
     }
 
     /** The centres of at most so many clusters, that of the largest first. The same embeddings give the same centres. */

@@ -1,7 +1,6 @@
 package io.flowcut.activities.classes;
 
 import com.google.common.collect.Lists;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -74,16 +72,14 @@ public final class TrackEmbeddings {
         }
     }
 
-    private record Views(List<List<TrackMask>> tracks) {}
-
     private static List<List<TrackMask>> views(ArtifactStore store, VideoResult video, StepProgress progress) {
-        String key =
-                StepKey.of("views of tracks", VERSION).input(video.tracks()).hex();
-        boolean resumes = Checkpoint.isWorthwhile(video.info());
-        Function<Checkpoint, Views> choose = checkpoint -> new Views(VideoTracks.summarise(
-                store, video.tracks(), checkpoint, ArrayList::new, (all, track) -> all.add(views(track.masks()))));
-        return Checkpoint.remembered(store, key, resumes, Views.class, progress, choose)
-                .tracks();
+        List<List<TrackMask>> views = new ArrayList<>();
+        StepProgress read = progress.counting("tracks read", video.trackCount());
+        VideoTracks.forEach(store, video, progress, track -> {
+            views.add(views(track.masks()));
+            read.finished(views.size());
+        });
+        return views;
     }
 
     /** The largest mask of each half of a track, where least of the object is hidden. */

@@ -1,6 +1,5 @@
 package io.flowcut.activities.classes;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -112,16 +111,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
     }
 
     private ArtifactRef compute(StepKey key, VideoResult video, List<Embedding> embeddings, Classifier classifier) {
-        boolean resumes = Checkpoint.isWorthwhile(video.info());
-        // A short video is named in one go, so that a stop finds the clustering between two videos, where it can save.
-        StepProgress shown = resumes ? progress : done -> {};
-        return Checkpoint.run(
-                store, key.hex(), resumes, shown, checkpoint -> name(key, video, embeddings, classifier, checkpoint));
-    }
-
-    private ArtifactRef name(
-            StepKey key, VideoResult video, List<Embedding> embeddings, Classifier classifier, Checkpoint checkpoint) {
-        List<Track> found = VideoTracks.read(store, video.tracks(), MaskSpill.of(checkpoint), checkpoint);
+        List<Track> found = tracksOf(video);
         List<Track> tracks = new ArrayList<>();
         List<Embedding> kept = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
@@ -138,7 +128,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
             }
         }
         VideoResult replaced = VideoTracks.replace(
-                store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty(), checkpoint);
+                store, video, Lineage.carry(tracks, List.of(found)), config.matching(), Optional.empty());
         ArtifactRef stored = JsonLines.store(store, kept);
         List<ArtifactRef> parts = List.of(replaced.tracks(), replaced.segments(), stored);
         for (int i = 0; i < parts.size(); i++) {
@@ -163,7 +153,11 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
             return result;
         }
         // The doubtful tracks may be those that are none of the classes.
-        return result.withDoubts(Doubts.afterChange(video.info(), video.tracks(), result.tracks(), store, progress));
+        return result.withDoubts(Doubts.afterChange(video.info(), tracksOf(video), tracksOf(result), store));
+    }
+
+    private List<Track> tracksOf(VideoResult video) {
+        return VideoTracks.read(store, video, MaskSpill.beside(store, progress)).tracks();
     }
 
     private static StepStats stats(String step, VideoResult video, Optional<ArtifactRef> known, SharedTime.Share time) {

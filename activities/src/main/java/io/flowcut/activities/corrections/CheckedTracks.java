@@ -3,15 +3,14 @@ package io.flowcut.activities.corrections;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.doubts.Doubts;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
@@ -26,7 +25,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,8 +58,6 @@ public final class CheckedTracks {
     private final ArtifactStore store;
     private final ArtifactRef found;
     private final LabelledParts parts;
-    private final StepProgress progress;
-    private final String state;
     /** By the name of their file without its ending. */
     private final Map<String, Stored> stored = new TreeMap<>();
 
@@ -75,39 +71,23 @@ public final class CheckedTracks {
     private final Map<String, Applied> applied = new HashMap<>();
 
     private final Set<String> appliedDigests = new HashSet<>();
-
-    /** By the id of the video, the class of each checked track that {@link #applyToAll} gave it. */
-    private final Map<String, Map<Integer, String>> appliedNames = new HashMap<>();
-
+    private final Set<String> appliedClasses = new HashSet<>();
     private @Nullable Function<VideoResult, Optional<VideoResult>> standIn;
     private ClassList classes;
     private ClassList writtenClasses;
 
     /** What is held in memory of a file. */
-    private record Stored(Video video, Instant modified, Set<String> classes) {
-        static Stored of(Video video, Instant modified, List<CheckedTrack> tracks) {
-            return new Stored(
-                    video, modified, tracks.stream().map(CheckedTrack::category).collect(Collectors.toSet()));
-        }
-    }
+    private record Stored(Video video, Instant modified, Set<String> classes) {}
 
-    /** A video before and after its corrections. */
-    private record Applied(VideoResult found, MatchingConfig matching, CorrectedVideo corrected) {}
-
-    private record AppliedToAll(ArtifactRef outcomes, Map<String, Map<Integer, String>> names) {}
+    /** A video before and after its corrections, with the class of each checked track by its number. */
+    private record Applied(
+            VideoResult found, MatchingConfig matching, VideoResult result, Map<Integer, String> names) {}
 
     /**
      * @param output URI of the output folder, or of where a run stages its outputs
      * @param found the outcomes of its videos
      */
     public CheckedTracks(FileSystem files, String output, ArtifactStore store, ArtifactRef found) {
-        this(files, output, store, found, StepProgress.UNSHOWN);
-    }
-
-    /** The same for a step that resumes while it reads and applies them. It must not {@link #put} any. */
-    public CheckedTracks(
-            FileSystem files, String output, ArtifactStore store, ArtifactRef found, StepProgress progress) {
-        this.progress = progress;
         this.files = files;
         this.store = store;
         this.found = found;
@@ -115,49 +95,23 @@ public final class CheckedTracks {
         folder = folder(output);
         List<FileSystem.Entry> entries = new ArrayList<>();
         files.list(folder, entries::add);
-        Map<String, FileSystem.Entry> named = new TreeMap<>();
-        entries.forEach(entry -> name(entry).ifPresent(name -> named.put(name, entry)));
-        Sha256 digest = new Sha256();
-        entries.stream()
-                .sorted(Comparator.comparing(entry -> entry.location().name()))
-                .forEach(digest::state);
-        state = digest.hex();
-        summarise(named).forEach(this::note);
-        named.keySet().removeAll(stored.keySet());
-        if (!named.isEmpty()) {
-            // The run.json beside an earlier format still says which video had each id.
-            Map<String, Video> labelled = labelledVideos();
-            named.keySet()
-                    .forEach(name -> put(
-                            name,
-                            labelled.getOrDefault(name, Video.UNKNOWN),
-                            read(name).corrections()));
+        Map<String, Video> labelled = null;
+        for (FileSystem.Entry entry : entries) {
+            String name = name(entry).orElse(null);
+            if (name == null) {
+                continue;
+            }
+            CorrectionFile content = read(name);
+            if (content.video() == null) {
+                // The run.json beside an earlier format still says which video had this id.
+                labelled = labelled == null ? labelledVideos() : labelled;
+                put(name, labelled.getOrDefault(name, Video.UNKNOWN), content.corrections());
+            } else {
+                note(name, content.video(), entry.modified(), content.tracks());
+            }
         }
         classes = entries.isEmpty() ? ClassList.NONE : ClassList.read(files, folder);
         writtenClasses = classes;
-    }
-
-    /** It lacks the files of an earlier format, which do not name their video. */
-    private Map<String, Stored> summarise(Map<String, FileSystem.Entry> named) {
-        BiConsumer<Map<String, Stored>, Map.Entry<String, FileSystem.Entry>> add = (all, file) -> {
-            CorrectionFile content = read(file.getKey());
-            if (content.video() != null) {
-                all.put(
-                        file.getKey(),
-                        Stored.of(content.video(), file.getValue().modified(), content.tracks()));
-            }
-        };
-        return Checkpoint.onceInTask(
-                store,
-                "files of corrections " + state,
-                !named.isEmpty(),
-                progress,
-                checkpoint -> checkpoint.loop("corrections read", named.entrySet(), HashMap::new, add));
-    }
-
-    /** A digest of the files as they were listed. A review may change them between two attempts of a step. */
-    public String state() {
-        return state;
     }
 
     /** The name of a file of corrections without its ending; empty for other files. */
@@ -202,9 +156,10 @@ public final class CheckedTracks {
                 .collect(Collectors.toMap(SourceVideo::videoId, video -> new Video(video.digest(), video.uri())));
     }
 
-    private void note(String name, Stored file) {
-        stored.put(name, file);
-        byDigest.put(file.video().digest(), name);
+    private void note(String name, Video video, Instant modified, List<CheckedTrack> tracks) {
+        Set<String> used = tracks.stream().map(CheckedTrack::category).collect(Collectors.toSet());
+        stored.put(name, new Stored(video, modified, used));
+        byDigest.put(video.digest(), name);
     }
 
     private CorrectionFile read(String name) {
@@ -324,7 +279,7 @@ public final class CheckedTracks {
     private void put(String name, Video video, Corrections corrections) {
         applied.clear();
         unwritten.put(name, new CorrectionFile(video, corrections));
-        note(name, Stored.of(video, Instant.MAX, corrections.tracks()));
+        note(name, video, Instant.MAX, corrections.tracks());
     }
 
     /**
@@ -362,8 +317,7 @@ public final class CheckedTracks {
     }
 
     private Set<String> used() {
-        Set<String> used = new TreeSet<>();
-        appliedNames.values().forEach(names -> used.addAll(names.values()));
+        Set<String> used = new TreeSet<>(appliedClasses);
         stored.values().forEach(file -> used.addAll(file.classes()));
         return used;
     }
@@ -375,17 +329,13 @@ public final class CheckedTracks {
      * @param output as for the constructor
      */
     public static VideoResult applyQuickly(
-            FileSystem files,
-            String output,
-            VideoResult video,
-            MatchingConfig matching,
-            ArtifactStore store,
-            StepProgress progress) {
+            FileSystem files, String output, VideoResult video, MatchingConfig matching, ArtifactStore store) {
         VideoInfo info = video.info();
         return CorrectionFile.read(files, folder(output).resolve(info.source().videoId() + ENDING))
                 .filter(file -> file.video() != null && file.video().digest().equals(info.digest()))
-                .map(file -> CorrectedVideo.of(video, file.corrections(), matching, store, progress)
-                        .result())
+                .map(file -> fitting(file.corrections(), video)
+                        .apply(VideoTracks.read(store, video).tracks()))
+                .map(tracks -> VideoTracks.replace(store, video, tracks, matching, video.naming()))
                 .orElse(video);
     }
 
@@ -394,14 +344,29 @@ public final class CheckedTracks {
         return has(video.info()) ? applied(video, matching).result() : video;
     }
 
-    private CorrectedVideo applied(VideoResult video, MatchingConfig matching) {
+    private Applied applied(VideoResult video, MatchingConfig matching) {
         String id = video.videoId();
         Applied known = applied.get(id);
         if (known == null || !known.found().equals(video) || !known.matching().equals(matching)) {
-            known = new Applied(video, matching, CorrectedVideo.of(video, of(video.info()), matching, store, progress));
+            List<Track> tracks = VideoTracks.read(store, video).tracks();
+            Corrections corrections = fitting(of(video.info()), video).on(tracks);
+            List<Track> corrected = corrections.apply(tracks);
+            VideoResult result = VideoTracks.replace(store, video, corrected, matching, video.naming())
+                    .withDoubts(Doubts.afterChange(video.info(), tracks, corrected, store));
+            Map<Integer, String> names = new HashMap<>();
+            corrections.tracks().forEach(one -> names.put(one.id(), one.category()));
+            known = new Applied(video, matching, result, names);
             applied.put(id, known);
         }
-        return known.corrected();
+        return known;
+    }
+
+    private static Corrections fitting(Corrections corrections, VideoResult video) {
+        if (!corrections.fit(video.info())) {
+            String cause = "the corrections of " + video.videoId() + " have masks that are not of its size or length";
+            throw FlowCutException.badInput(OutputNames.CHECKED, cause);
+        }
+        return corrections;
     }
 
     /**
@@ -412,28 +377,18 @@ public final class CheckedTracks {
         if (stored.isEmpty() && standIn == null) {
             return found;
         }
-        for (VideoResult video : new Outcomes(store).labelled(found)) {
-            recognise(video);
-            appliedDigests.add(video.info().digest());
-        }
-        AppliedToAll all = Checkpoint.onceInTask(
-                store, "outcomes with " + state, progress, checkpoint -> applyToAll(matching, checkpoint));
-        appliedNames.putAll(all.names());
-        return all.outcomes();
-    }
-
-    private AppliedToAll applyToAll(MatchingConfig matching, Checkpoint checkpoint) {
-        Map<String, Map<Integer, String>> names = checkpoint.once(HashMap::new);
-        Function<VideoResult, Optional<VideoResult>> change = video -> {
+        Outcomes outcomes = new Outcomes(store);
+        outcomes.labelled(found).forEach(this::recognise);
+        return outcomes.replace(found, video -> {
             Optional<VideoResult> other = standIn == null ? Optional.empty() : standIn.apply(video);
+            appliedDigests.add(video.info().digest());
             if (other.isPresent() || !has(video.info())) {
                 return other;
             }
-            CorrectedVideo corrected = applied(video, matching);
-            names.put(video.videoId(), corrected.names());
+            Applied corrected = applied(video, matching);
+            appliedClasses.addAll(corrected.names().values());
             return Optional.of(corrected.result());
-        };
-        return new AppliedToAll(new Outcomes(store).replace(found, change, checkpoint), names);
+        });
     }
 
     /** Makes {@link #applyToAll} take what a function gives for a video in place of applying its corrections. */
@@ -443,16 +398,16 @@ public final class CheckedTracks {
 
     /** Whether a track that {@link #applyToAll} gave a video is a checked one. */
     public boolean isChecked(VideoInfo video, int track) {
-        return appliedNumbers(video).contains(track);
+        Applied corrected = applied.get(video.source().videoId());
+        return corrected != null && corrected.names().containsKey(track);
     }
 
     /** The numbers of all these tracks of a video, ascending. */
     public List<Integer> checkedTracks(VideoInfo video) {
-        return appliedNumbers(video).stream().sorted().toList();
-    }
-
-    private Set<Integer> appliedNumbers(VideoInfo video) {
-        return appliedNames.getOrDefault(video.source().videoId(), Map.of()).keySet();
+        Applied corrected = applied.get(video.source().videoId());
+        return corrected == null
+                ? List.of()
+                : corrected.names().keySet().stream().sorted().toList();
     }
 
     /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */

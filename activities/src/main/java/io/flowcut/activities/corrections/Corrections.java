@@ -1,7 +1,7 @@
 package io.flowcut.activities.corrections;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -134,28 +133,13 @@ public record Corrections(
 
     /** The labels of a video: {@link #merge}, without what {@link Occlusion} hides. */
     public List<Track> apply(List<Track> found) {
-        return on(found).applyAsStored(found, Checkpoint.none(), UnaryOperator.identity());
+        Corrections present = on(found);
+        return Lineage.carry(new Occlusion(present.tracks).process(present.mergeAsStored(found)), List.of(found));
     }
 
-    /**
-     * The same of corrections that are {@link #on} these tracks already, as a part of a step that resumes.
-     *
-     * @param spill takes the masks of a track out of memory before it becomes a value of the checkpoint
-     */
-    List<Track> applyAsStored(List<Track> found, Checkpoint checkpoint, UnaryOperator<Track> spill) {
-        return checkpoint.once(() -> {
-            List<Track> visible = new Occlusion(tracks).process(mergeAsStored(found, checkpoint, spill), checkpoint);
-            return Lineage.carry(visible.stream().map(spill).toList(), List.of(found));
-        });
-    }
-
-    /** These corrections, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */
+    /** The same, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */
     public Corrections on(List<Track> found) {
-        return on(found, Checkpoint.none(), UnaryOperator.identity());
-    }
-
-    Corrections on(List<Track> found, Checkpoint checkpoint, UnaryOperator<Track> spill) {
-        String labelling = tracks.stream().anyMatch(CheckedTrack::staysOpen) ? labelling(found, checkpoint) : "";
+        String labelling = tracks.stream().anyMatch(CheckedTrack::staysOpen) ? labelling(found) : "";
         List<CheckedTrack> open = tracks.stream()
                 .filter(one -> one.staysOpen() && !one.openOn().equals(labelling))
                 .toList();
@@ -166,13 +150,9 @@ public record Corrections(
         all.removeAll(open);
         Set<Integer> staying = numbers(all);
         // What a person marked outweighs what they deleted, which may have been a poor track of the same object.
-        List<Track> free = new Corrections(all, List.of(), left, edges).mergeAsStored(found, checkpoint, spill);
-        all.addAll(checkpoint.once(() -> {
-            free.removeIf(track -> staying.contains(track.id()) || isLeft(track.masks()));
-            return OpenTracks.continued(open, free, labelling).stream()
-                    .map(one -> new CheckedTrack(spill.apply(one.track()), one.category(), one.layers(), one.openOn()))
-                    .toList();
-        }));
+        List<Track> free = new Corrections(all, List.of(), left, edges).mergeAsStored(found);
+        free.removeIf(track -> staying.contains(track.id()) || isLeft(track.masks()));
+        all.addAll(OpenTracks.continued(open, free, labelling));
         return new Corrections(all, removed, left, edges);
     }
 
@@ -181,13 +161,9 @@ public record Corrections(
     }
 
     static String labelling(List<Track> found) {
-        return labelling(found, Checkpoint.none());
-    }
-
-    private static String labelling(List<Track> found, Checkpoint checkpoint) {
-        List<String> digests = checkpoint.loop(
-                "tracks identified", found, ArrayList::new, (all, track) -> all.add(digest(track.masks())));
-        return new Sha256().texts(digests).hex();
+        Sha256 digest = new Sha256();
+        found.forEach(track -> digest.text(digest(track.masks())));
+        return digest.hex();
     }
 
     /** What a model may learn from: a person's own masks, which no labelling continues, and the deleted tracks. */
@@ -201,27 +177,19 @@ public record Corrections(
 
     /** Puts the checked tracks in the place of what a labelling found of the same objects. */
     public List<Track> merge(List<Track> found) {
-        return on(found).mergeAsStored(found, Checkpoint.none(), UnaryOperator.identity());
+        return on(found).mergeAsStored(found);
     }
 
-    private List<Track> mergeAsStored(List<Track> found, Checkpoint checkpoint, UnaryOperator<Track> spill) {
+    private List<Track> mergeAsStored(List<Track> found) {
         NearbyTracks<Track> classed = new NearbyTracks<>(found, one -> one.named() == null ? List.of() : one.masks());
         NearbyTracks<CheckedTrack> checked = new NearbyTracks<>(tracks, CheckedTrack::masks);
         NearbyTracks<List<TrackMask>> gone = new NearbyTracks<>(removed, masks -> masks);
-        List<Track> named = checkpoint.loop(
-                "checked tracks named",
-                tracks,
-                ArrayList::new,
-                (done, one) -> done.add(spill.apply(named(one, classed))));
-        List<Track> pieces = checkpoint.loop(
-                "tracks compared with corrections",
-                found,
-                ArrayList::new,
-                (kept, track) -> unreplaced(track, checked, gone).forEach(piece -> kept.add(spill.apply(piece))));
-        List<Track> all = new ArrayList<>(named);
+        List<Track> all = new ArrayList<>(ComputedList.of(tracks, one -> named(one, classed)));
         Set<Integer> ids = numbers(tracks);
         List<Track> homeless = new ArrayList<>();
-        pieces.forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
+        for (Track track : found) {
+            unreplaced(track, checked, gone).forEach(piece -> (ids.add(piece.id()) ? all : homeless).add(piece));
+        }
         // Open tracks take many numbers of a new labelling. The lowest free ones would change with each deletion.
         boolean open = tracks.stream().anyMatch(CheckedTrack::staysOpen);
         int beyond = open ? found.stream().mapToInt(Track::id).max().orElse(0) : 0;

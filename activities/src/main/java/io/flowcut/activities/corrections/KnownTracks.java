@@ -1,7 +1,6 @@
 package io.flowcut.activities.corrections;
 
 import com.google.common.collect.Sets;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.export.CvatExport;
 import io.flowcut.activities.formats.labels.CvatShape;
@@ -58,9 +57,7 @@ final class KnownTracks {
         this.video = video;
         Corrections corrections = stored.on(video.tracks());
         List<Track> merged = corrections.merge(video.tracks());
-        new Occlusion(corrections.tracks())
-                .process(merged, Checkpoint.none())
-                .forEach(track -> visible.put(track.id(), track.masks()));
+        new Occlusion(corrections.tracks()).process(merged).forEach(track -> visible.put(track.id(), track.masks()));
         Set<List<TrackMask>> present = Sets.newIdentityHashSet();
         merged.forEach(track -> present.add(track.masks()));
         removed = new ArrayList<>(ComputedList.of(video.tracks(), Track::masks));

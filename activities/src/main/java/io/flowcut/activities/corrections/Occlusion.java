@@ -1,6 +1,5 @@
 package io.flowcut.activities.corrections;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
@@ -25,6 +24,9 @@ final class Occlusion {
 
     private final BitSet frames = new BitSet();
 
+    /** By track and frame, what is left of the masks that lose pixels. */
+    private final Map<Integer, Map<Integer, Rle>> cut = new HashMap<>();
+
     Occlusion(List<CheckedTrack> checked) {
         for (CheckedTrack one : checked) {
             layers.put(one.id(), one.layers());
@@ -32,21 +34,14 @@ final class Occlusion {
         }
     }
 
-    /** What is seen of tracks, the checked ones among them; one that is hidden in all its frames is left out. */
-    List<Track> process(List<Track> tracks, Checkpoint checkpoint) {
+    /** What is seen of tracks, the checked ones among them; one that is hidden in all its frames is left out. Called once. */
+    List<Track> process(List<Track> tracks) {
         MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
-        Map<Integer, Map<Integer, Rle>> cut = checkpoint.loopFrom(
-                "checked frames layered",
-                done -> frames.stream().skip(done).boxed(),
-                HashMap::new,
-                (rests, frame) -> hide(masks.at(frame), rests));
-        return tracks.stream()
-                .flatMap(track -> visible(track, cut.getOrDefault(track.id(), Map.of())).stream())
-                .toList();
+        frames.stream().forEach(frame -> hide(masks.at(frame)));
+        return tracks.stream().flatMap(track -> visible(track).stream()).toList();
     }
 
-    /** @param cut gets, by track and frame, what is left of the masks that lose pixels */
-    private void hide(List<Seen<Track>> frame, Map<Integer, Map<Integer, Rle>> cut) {
+    private void hide(List<Seen<Track>> frame) {
         List<Seen<Track>> frontToBack = frame.stream()
                 .sorted(Comparator.comparing((Seen<Track> seen) -> -layer(seen))
                         .thenComparing(seen -> !isChecked(seen))
@@ -77,8 +72,9 @@ final class Occlusion {
         return layers.getOrDefault(seen.track().id(), Map.of()).getOrDefault(seen.frame(), 0);
     }
 
-    private static Optional<Track> visible(Track track, Map<Integer, Rle> rests) {
-        if (rests.isEmpty()) {
+    private Optional<Track> visible(Track track) {
+        Map<Integer, Rle> rests = cut.get(track.id());
+        if (rests == null) {
             return Optional.of(track);
         }
         List<TrackMask> masks = track.masks().stream()

@@ -1,6 +1,5 @@
 package io.flowcut.activities.corrections;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
@@ -45,7 +44,7 @@ final class OpenTracks {
             List<CheckedTrack> continued = new ArrayList<>();
             try (MaskSpill spill = MaskSpill.temporary()) {
                 IdentityAnchors anchors = new IdentityAnchors(given(open, bound), found, bound::contains);
-                for (Track track : anchors.process(spill, Checkpoint.none())) {
+                for (Track track : anchors.process(spill, () -> {})) {
                     List<Mark> held = track.masks().stream()
                             .flatMap(mask -> Stream.ofNullable(marks.get(mask)))
                             .toList();

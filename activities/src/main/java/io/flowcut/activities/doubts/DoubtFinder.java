@@ -1,12 +1,10 @@
 package io.flowcut.activities.doubts;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.objects.FrameRanges;
-import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.track.ObjectCount;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
@@ -20,7 +18,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Runs the checks that suit the way a video was labelled. It reads the tracks once, and keeps only a few numbers for each frame.
@@ -43,46 +40,33 @@ public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, Ste
                 .input(Json.text(List.of(method, seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
                 .input(ObjectCount.identity(config.fixed().count(), video.view()))
                 .hex();
-        boolean resumes = Checkpoint.isWorthwhile(video);
-        Supplier<Doubt[]> compute = () ->
-                Checkpoint.run(host.store(), key, resumes, progress, checkpoint -> compute(tracks, method, checkpoint));
-        return List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, compute));
+        return List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, () -> compute(tracks, method)));
     }
 
-    /** What the checks have seen of the tracks so far. */
-    private record Checks(View view, ObjectsPerFrame objects, List<FlawedTracks> flaws, UnexplainedChange change) {
-        void add(Track track) {
+    private Doubt[] compute(ArtifactRef tracks, Method method) {
+        View view = View.of(video, host.store());
+        VideoIndex index = StoredJson.read(host.store(), video.index(), VideoIndex.class);
+        UnexplainedChange change = new UnexplainedChange(view, SampledPairs.firstFrames(index, view));
+        ObjectsPerFrame objects = new ObjectsPerFrame(view);
+        List<FlawedTracks> flaws = FlawedTracks.ofEachFlaw(video, view).stream()
+                .filter(flaw -> isFlaw(flaw.cause(), method))
+                .toList();
+        StepProgress checked = progress.tally("tracks checked");
+        VideoTracks.forEach(host.store(), tracks, progress, track -> {
             TrackSummary summary = TrackSummary.of(track, view);
             objects.add(summary);
             flaws.forEach(flaw -> flaw.add(summary));
             change.add(track);
-        }
-    }
-
-    private Checks checks(View view, Method method) {
-        VideoIndex index = StoredJson.read(host.store(), video.index(), VideoIndex.class);
-        List<FlawedTracks> flaws = FlawedTracks.ofEachFlaw(video, view).stream()
-                .filter(flaw -> isFlaw(flaw.cause(), method))
-                .toList();
-        return new Checks(
-                view,
-                new ObjectsPerFrame(view),
-                flaws,
-                new UnexplainedChange(view, SampledPairs.firstFrames(index, view)));
-    }
-
-    private Doubt[] compute(ArtifactRef tracks, Method method, Checkpoint checkpoint) {
-        View view = checkpoint.resource(View.of(video, host.store()));
-        Checks checks =
-                VideoTracks.summarise(host.store(), tracks, checkpoint, () -> checks(view, method), Checks::add);
+            checked.finished(0);
+        });
 
         List<Finding> findings = new ArrayList<>();
-        tooFewObjects(checks.objects, view, method).ifPresent(findings::add);
-        checks.flaws.forEach(flaw -> flaw.finding().ifPresent(findings::add));
+        tooFewObjects(objects, view, method).ifPresent(findings::add);
+        flaws.forEach(flaw -> flaw.finding().ifPresent(findings::add));
         if (seeksAllThatMoves()) {
             try (FrameSource frames = host.videos().apply(video.view())) {
                 frames.passThrough();
-                checks.change.finding(frames, progress).ifPresent(findings::add);
+                change.finding(frames, progress).ifPresent(findings::add);
             }
         }
         return findings.stream()

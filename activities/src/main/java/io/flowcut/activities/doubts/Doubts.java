@@ -1,14 +1,10 @@
 package io.flowcut.activities.doubts;
 
 import com.google.common.collect.Maps;
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.View;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -65,67 +61,32 @@ public final class Doubts {
      * objects is settled once half of them have been added, which is estimated without decoding the video.
      */
     public static List<Doubt> afterChange(VideoInfo video, List<Track> before, List<Track> after, ArtifactStore store) {
-        return video.doubts().isEmpty()
-                ? List.of()
-                : afterChange(video, before, after, View.of(video, store), Checkpoint.none());
-    }
-
-    /** The same as a part of a step that resumes. The view is a resource of its checkpoint. */
-    public static List<Doubt> afterChange(
-            VideoInfo video, List<Track> before, List<Track> after, View view, Checkpoint checkpoint) {
         if (video.doubts().isEmpty()) {
             return List.of();
         }
-        Change change = checkpoint.loop("tracks counted", before, () -> Change.of(video, view), Change::addBefore);
-        checkpoint.forEach("tracks checked", after, change::addAfter);
-        return change.remaining(video.doubts());
-    }
-
-    /** The same of stored tracks. */
-    public static List<Doubt> afterChange(
-            VideoInfo video, ArtifactRef before, ArtifactRef after, ArtifactStore store, StepProgress progress) {
-        return Checkpoint.withinTask(
-                store, "doubts " + before.sha256() + " " + after.sha256(), progress, checkpoint -> {
-                    View view = checkpoint.resource(View.of(video, store));
-                    Change change = VideoTracks.summarise(
-                            store, before, checkpoint, () -> Change.of(video, view), Change::addBefore);
-                    return VideoTracks.summarise(store, after, checkpoint, () -> change, Change::addAfter)
-                            .remaining(video.doubts());
-                });
-    }
-
-    /** What the checks have seen of the tracks before and after a change. */
-    private record Change(View view, ObjectsPerFrame before, ObjectsPerFrame after, List<FlawedTracks> flaws) {
-        static Change of(VideoInfo video, View view) {
-            return new Change(
-                    view, new ObjectsPerFrame(view), new ObjectsPerFrame(view), FlawedTracks.ofEachFlaw(video, view));
-        }
-
-        void addBefore(Track track) {
-            before.add(TrackSummary.of(track, view));
-        }
-
-        void addAfter(Track track) {
+        View view = View.of(video, store);
+        ObjectsPerFrame objectsBefore = new ObjectsPerFrame(view);
+        before.forEach(track -> objectsBefore.add(TrackSummary.of(track, view)));
+        ObjectsPerFrame objectsAfter = new ObjectsPerFrame(view);
+        Map<String, FlawedTracks> flaws = Maps.uniqueIndex(
+                FlawedTracks.ofEachFlaw(video, view), flaw -> flaw.cause().key());
+        for (Track track : after) {
             TrackSummary summary = TrackSummary.of(track, view);
-            after.add(summary);
-            flaws.forEach(flaw -> flaw.add(summary));
+            objectsAfter.add(summary);
+            flaws.values().forEach(flaw -> flaw.add(summary));
         }
 
-        List<Doubt> remaining(List<Doubt> doubts) {
-            Map<String, FlawedTracks> byCause =
-                    Maps.uniqueIndex(flaws, flaw -> flaw.cause().key());
-            List<Doubt> remaining = new ArrayList<>();
-            for (Doubt doubt : doubts) {
-                FlawedTracks flaw = byCause.get(doubt.cause());
-                if (flaw != null) {
-                    flaw.finding().ifPresent(finding -> remaining.add(finding.toDoubt(view, doubt.advice())));
-                } else if (addedShare(doubt.frames(), view, before, after) < doubt.severity() / 2) {
-                    remaining.add(doubt);
-                }
+        List<Doubt> remaining = new ArrayList<>();
+        for (Doubt doubt : video.doubts()) {
+            FlawedTracks flaw = flaws.get(doubt.cause());
+            if (flaw != null) {
+                flaw.finding().ifPresent(finding -> remaining.add(finding.toDoubt(view, doubt.advice())));
+            } else if (addedShare(doubt.frames(), view, objectsBefore, objectsAfter) < doubt.severity() / 2) {
+                remaining.add(doubt);
             }
-            remaining.sort(MOST_SEVERE_FIRST);
-            return remaining;
         }
+        remaining.sort(MOST_SEVERE_FIRST);
+        return remaining;
     }
 
     /** The masks that were added in some frames, as a share of all masks, or of the frames if these are more. */

@@ -5,6 +5,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Counts the tracks that have some flaw. Good labels have a few of them too, so only a large share is a finding. */
@@ -36,10 +37,7 @@ final class FlawedTracks {
 
     private final Cause cause;
     private final String flaw;
-
-    /** The number of frames, the score or the share of masks at which the flaw begins. */
-    private final double threshold;
-
+    private final Predicate<TrackSummary> hasFlaw;
     private final BitSet frames = new BitSet();
     private int tracks;
     private int flawedTracks;
@@ -47,10 +45,10 @@ final class FlawedTracks {
     private long flawedMasks;
     private double sumOfScores;
 
-    private FlawedTracks(Cause cause, String flaw, double threshold) {
+    private FlawedTracks(Cause cause, String flaw, Predicate<TrackSummary> hasFlaw) {
         this.cause = cause;
         this.flaw = flaw;
-        this.threshold = threshold;
+        this.hasFlaw = hasFlaw;
     }
 
     /** A counter for each flaw. */
@@ -59,10 +57,18 @@ final class FlawedTracks {
         int shortest = Math.min(SHORT, view.frames() / 2);
         return List.of(
                 new FlawedTracks(
-                        Cause.SHORT_TRACKS, "the object is seen in fewer than " + shortest + " frames", shortest),
-                new FlawedTracks(Cause.MOTIONLESS_TRACKS, "the mask never moves", UNMOVED),
-                new FlawedTracks(Cause.LOW_SCORES, "the score is below " + lowScore, lowScore),
-                new FlawedTracks(Cause.UNSTEADY_MASKS, "the size of the mask often jumps", JUMPING));
+                        Cause.SHORT_TRACKS,
+                        "the object is seen in fewer than " + shortest + " frames",
+                        track -> track.length() < shortest && !track.endsExplained()),
+                new FlawedTracks(
+                        Cause.MOTIONLESS_TRACKS,
+                        "the mask never moves",
+                        track -> track.length() >= LASTING && track.unmoved() >= UNMOVED * track.length()),
+                new FlawedTracks(Cause.LOW_SCORES, "the score is below " + lowScore, track -> track.score() < lowScore),
+                new FlawedTracks(
+                        Cause.UNSTEADY_MASKS,
+                        "the size of the mask often jumps",
+                        track -> track.length() >= LASTING && track.jumps() >= JUMPING * track.length()));
     }
 
     Cause cause() {
@@ -73,21 +79,11 @@ final class FlawedTracks {
         tracks++;
         masks += track.length();
         sumOfScores += track.score() * track.length();
-        if (track.length() > 0 && !track.isChecked() && hasFlaw(track)) {
+        if (track.length() > 0 && !track.isChecked() && hasFlaw.test(track)) {
             flawedTracks++;
             flawedMasks += track.length();
             IntStream.of(track.frames()).forEach(frames::set);
         }
-    }
-
-    private boolean hasFlaw(TrackSummary track) {
-        return switch (cause) {
-            case SHORT_TRACKS -> track.length() < threshold && !track.endsExplained();
-            case MOTIONLESS_TRACKS -> track.length() >= LASTING && track.unmoved() >= threshold * track.length();
-            case LOW_SCORES -> track.score() < threshold;
-            case UNSTEADY_MASKS -> track.length() >= LASTING && track.jumps() >= threshold * track.length();
-            default -> throw new IllegalStateException(cause + " is no flaw of a track");
-        };
     }
 
     Optional<Finding> finding() {

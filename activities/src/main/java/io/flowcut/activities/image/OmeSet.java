@@ -144,7 +144,7 @@ public final class OmeSet {
      * @param here the pages of this file
      * @param warnings is told of files that are missing or damaged
      */
-    SortedMap<Long, TiffStack.Page> pages(TiffPages here, TiffPages.Lister lister, List<String> warnings) {
+    SortedMap<Long, TiffStack.Page> pages(TiffPages here, Runnable alive, List<String> warnings) {
         SortedMap<Long, TiffStack.Page> pages = new TreeMap<>();
         List<String> missing = new ArrayList<>();
         Map<String, List<OmeXml.Run>> byFile = series.runs().stream()
@@ -153,7 +153,7 @@ public final class OmeSet {
                         TreeMap::new,
                         Collectors.toList()));
         byFile.forEach((name, runs) -> {
-            Optional<TiffPages> file = name.isEmpty() ? Optional.of(here) : pagesOf(runs.get(0), here, lister);
+            Optional<TiffPages> file = name.isEmpty() ? Optional.of(here) : pagesOf(runs.get(0), here, alive);
             if (file.isEmpty()) {
                 missing.add(name);
                 return;
@@ -180,7 +180,7 @@ public final class OmeSet {
     }
 
     /** Empty where the file is missing, or one of another recording has its name. */
-    private Optional<TiffPages> pagesOf(OmeXml.Run run, TiffPages here, TiffPages.Lister lister) {
+    private Optional<TiffPages> pagesOf(OmeXml.Run run, TiffPages here, Runnable alive) {
         return Optional.of(run.file())
                 .filter(name -> !name.isEmpty())
                 .flatMap(folder::open)
@@ -190,7 +190,7 @@ public final class OmeSet {
                         boolean other = !uuid.isEmpty() && !run.uuid().isEmpty() && !uuid.equals(run.uuid());
                         return other
                                 ? Optional.empty()
-                                : Optional.of(new TiffPages(file, here.first(), Integer.MAX_VALUE, lister));
+                                : Optional.of(new TiffPages(file, here.first(), Integer.MAX_VALUE, alive));
                     }
                 });
     }

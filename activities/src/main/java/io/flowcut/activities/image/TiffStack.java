@@ -42,7 +42,7 @@ public final class TiffStack {
     public record Page(String file, long place) {}
 
     /** Takes the pages of this file in their order, and refuses only what has no first page. */
-    private TiffStack(Tiff tiff, int most, TiffPages.Lister lister) {
+    private TiffStack(Tiff tiff, int most, Runnable alive) {
         this.tiff = tiff;
         first = tiff.tags(tiff.first());
         String text = first.description();
@@ -58,7 +58,7 @@ public final class TiffStack {
             axes = shape.get().axes();
             calibration = Calibration.ofTags(first);
         }
-        own = new TiffPages(tiff, first, most, lister);
+        own = new TiffPages(tiff, first, most, alive);
         warnings.addAll(own.warnings());
         long[] places = own.places();
         if (places.length == 1
@@ -92,12 +92,12 @@ public final class TiffStack {
      * The stack as its metadata describe it.
      *
      * @param folder has the other files of an OME set
-     * @param lister lists the pages of these
+     * @param alive run for each page of these
      * @throws FlowCutException of type BadInput when its pages are not one series, or nothing tells which are frames
      */
-    public TiffStack described(OmeSet.Folder folder, TiffPages.Lister lister) {
+    public TiffStack described(OmeSet.Folder folder, Runnable alive) {
         TiffStack stack = new TiffStack(this);
-        stack.describe(folder, lister);
+        stack.describe(folder, alive);
         return stack;
     }
 
@@ -105,14 +105,14 @@ public final class TiffStack {
      * The stack as earlier releases read it: this file alone, with its pages in the usual order of its axes. Labels that were made then belong
      * to these frames.
      */
-    public static TiffStack inFileOrder(Tiff tiff, TiffPages.Lister lister) {
-        return new TiffStack(tiff, Integer.MAX_VALUE, lister);
+    public static TiffStack inFileOrder(Tiff tiff, Runnable alive) {
+        return new TiffStack(tiff, Integer.MAX_VALUE, alive);
     }
 
     /** Whether a file has several frames. It takes a look at its first pages only. */
     public static boolean isStack(Tiff tiff) {
         try {
-            TiffStack start = new TiffStack(tiff, 3, TiffPages.Lister.PLAIN);
+            TiffStack start = new TiffStack(tiff, 3, () -> {});
             int pages = start.pages.size();
             boolean volume = start.first.whole(IMAGE_DEPTH, 1) > 1;
             return volume || (pages > 1 && (start.axes.frames() > 1 || pages > start.axes.planes()));
@@ -125,13 +125,13 @@ public final class TiffStack {
 
     /** The channels of a file that is one frame. */
     public static int channelsOfImage(Tiff tiff) {
-        TiffStack start = new TiffStack(tiff, 2, TiffPages.Lister.PLAIN);
+        TiffStack start = new TiffStack(tiff, 2, () -> {});
         return start.own.places().length > 1 && start.axes.frames() == 1 ? start.channels() : 1;
     }
 
     /** What a file states by itself, without the other files of an OME set. */
     public static Calibration calibrationOf(Tiff tiff) {
-        return new TiffStack(tiff, 1, TiffPages.Lister.PLAIN).calibration;
+        return new TiffStack(tiff, 1, () -> {}).calibration;
     }
 
     /**
@@ -142,7 +142,7 @@ public final class TiffStack {
      */
     public static byte[] beginningWith(String file, byte[] content, int channel) {
         try (Tiff tiff = Tiff.of(file, content)) {
-            Page page = inFileOrder(tiff, TiffPages.Lister.PLAIN).pages.get((long) channel);
+            Page page = inFileOrder(tiff, () -> {}).pages.get((long) channel);
             if (page == null || page.place() <= 0) {
                 throw tiff.broken("has no page for channel " + (channel + 1));
             }
@@ -150,7 +150,7 @@ public final class TiffStack {
         }
     }
 
-    private void describe(OmeSet.Folder folder, TiffPages.Lister lister) {
+    private void describe(OmeSet.Folder folder, Runnable alive) {
         if (first.whole(IMAGE_DEPTH, 1) > 1) {
             throw tiff.broken("has several slices in each page (volumetric tiles); save it with a page for each");
         }
@@ -158,7 +158,7 @@ public final class TiffStack {
             String order = imageJEntries().getOrDefault("order", "").toUpperCase(Locale.ROOT);
             axes = imageJAxes(order.matches("[CZT]{3}") ? order : "");
         } else if (OmeXml.isOne(first.description())) {
-            describe(new OmeSet(tiff, first, folder), lister);
+            describe(new OmeSet(tiff, first, folder), alive);
         }
         refuse(shape.flatMap(ArrayShape::refusal));
         if (pages.size() < axes.planes()) {
@@ -166,7 +166,7 @@ public final class TiffStack {
         }
     }
 
-    private void describe(OmeSet set, TiffPages.Lister lister) {
+    private void describe(OmeSet set, Runnable alive) {
         axes = set.axes();
         calibration = set.calibration();
         refuse(set.refusal());
@@ -178,7 +178,7 @@ public final class TiffStack {
             throw tiff.broken("holds several series of images; save each as a file of its own");
         }
         stamps = set.times();
-        SortedMap<Long, Page> placed = set.pages(own, lister, warnings);
+        SortedMap<Long, Page> placed = set.pages(own, alive, warnings);
         // Where a file has all planes, a list that lacks some of them is wrong.
         if (!placed.isEmpty() && (placed.size() >= pages.size() || pages.size() < axes.planes())) {
             pages.clear();

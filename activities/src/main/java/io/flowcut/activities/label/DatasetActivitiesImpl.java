@@ -1,7 +1,6 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.ActivityBoundary;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -31,7 +30,6 @@ import io.flowcut.workflows.video.VideoResult;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * The steps of a dataset as Temporal activities.
@@ -67,8 +65,8 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
                     return StepStats.timed("export", time.seconds());
                 }
                 MatchingConfig matching = request.config().matching();
-                VideoResult video = CheckedTracks.applyQuickly(
-                        outputs, request.output(), request.video(), matching, store, progress);
+                VideoResult video =
+                        CheckedTracks.applyQuickly(outputs, request.output(), request.video(), matching, store);
                 new MaskExport(store, names).process(video, new OutputFolder(outputs, request.output()), progress);
                 return StepStats.timed("export", time.seconds());
             }
@@ -80,23 +78,15 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 OutputFolder output = new OutputFolder(outputs, request.output());
-                CheckedTracks checked =
-                        new CheckedTracks(outputs, request.output(), store, request.outcomes(), progress);
+                CheckedTracks checked = new CheckedTracks(outputs, request.output(), store, request.outcomes());
                 PackedFolder packed = new PackedFolder(outputs, Location.of(request.output()));
                 DatasetAssembly assembly = new DatasetAssembly(store, names);
                 // A first attempt writes all parts, so that labelling again repairs a damaged one.
                 if (progress.attempt() > 1) {
-                    assembly.reusing(packed.parts()).retrying(progress.task());
+                    assembly.reusing(packed.parts());
                 }
-                boolean isPacked = request.config().dataset().packed();
-                // Checking the PNGs takes long as well, and a loss there is not to cost the JSON files.
-                DatasetResult result = Checkpoint.onceInTask(
-                        store,
-                        "labels with " + checked.state(),
-                        !isPacked,
-                        progress,
-                        unused -> assembly.process(request, output, checked, progress));
-                if (isPacked) {
+                DatasetResult result = assembly.process(request, output, checked, progress);
+                if (request.config().dataset().packed()) {
                     packed.removeEarlierLabels();
                 } else {
                     completeMasks(request, result, output, checked, progress);
@@ -119,10 +109,12 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
             StepProgress progress) {
         Location folder = Location.of(request.output());
         MaskExport export = new MaskExport(store, names);
-        WrittenMasks written = new WrittenMasks(outputs, folder, store, progress);
-        BiConsumer<Set<String>, VideoResult> complete = (unknown, video) -> {
+        WrittenMasks written = new WrittenMasks(outputs, folder, progress);
+        Set<String> others = new HashSet<>(written.videos());
+        StepProgress compared = progress.tally("folders of masks checked");
+        for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
             VideoInfo info = video.info();
-            unknown.remove(info.source().videoId());
+            others.remove(video.videoId());
             boolean whole = written.count(info) == info.labelled().count();
             if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
                 export.process(video, output, progress);
@@ -130,14 +122,8 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
             if (!whole) {
                 export.deleteOthers(info, output);
             }
-        };
-        Iterable<VideoResult> videos = new Outcomes(store).labelled(result.outcomes());
-        Set<String> others = Checkpoint.withinTask(
-                store,
-                "masks of " + result.digest(),
-                progress,
-                checkpoint -> checkpoint.loop(
-                        "folders of masks checked", videos, () -> new HashSet<>(written.videos()), complete));
+            compared.finished(0);
+        }
         if (!others.isEmpty()) {
             // The folder may hold masks of the user's own.
             Location published = Location.of(RunManifest.published(request.output()));

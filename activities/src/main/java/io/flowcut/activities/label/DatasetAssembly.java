@@ -19,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -29,16 +28,15 @@ import java.util.Set;
 public final class DatasetAssembly {
     private final ArtifactStore store;
     private final FrameNames names;
-    private final JsonAssembly.Sizes sizes;
+    private final long wholeBytes;
     private final Set<String> finishedParts = new HashSet<>();
-    private Optional<String> retried = Optional.empty();
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
-        this(store, names, JsonAssembly.Sizes.STANDARD);
+        this(store, names, VideoParts.EARLIER_HEAP);
     }
 
-    DatasetAssembly(ArtifactStore store, FrameNames names, JsonAssembly.Sizes sizes) {
-        this.sizes = sizes;
+    DatasetAssembly(ArtifactStore store, FrameNames names, long wholeBytes) {
+        this.wholeBytes = wholeBytes;
         this.store = store;
         this.names = names;
     }
@@ -46,12 +44,6 @@ public final class DatasetAssembly {
     /** Leaves out the parts of the packed layout that have these paths, since they are written already. */
     public DatasetAssembly reusing(Set<String> parts) {
         finishedParts.addAll(parts);
-        return this;
-    }
-
-    /** Makes the JSON files resumable, for a task whose first attempt was lost; the name is the same in all its attempts. */
-    DatasetAssembly retrying(String task) {
-        retried = Optional.of(task);
         return this;
     }
 
@@ -101,8 +93,8 @@ public final class DatasetAssembly {
             labels = request.config().dataset().packed()
                     ? new PackedAssembly(store, names, checked, PackedAssembly.Sizes.STANDARD, progress)
                             .write(header, videos, output, finishedParts, totals)
-                    : new JsonAssembly(store, names, checked, videos, sizes, progress)
-                            .write(header, output, retried, totals);
+                    : new JsonAssembly(store, names, checked, videos, wholeBytes, totals, progress)
+                            .write(header, output);
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof IOException ? e : Objects.requireNonNull(e.getCause());
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);

@@ -1,6 +1,5 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -18,6 +17,7 @@ import io.flowcut.workflows.video.VideoResult;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,8 +37,7 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
     private static final int BATCH = 128;
 
     /**
-     * Writes the images of a video, in place of earlier ones. Another attempt goes on with those of a long video, unless a correction has
-     * changed its tracks.
+     * Writes the images of a video, in place of earlier ones.
      *
      * @param progress is told the finished frames
      * @return number of images
@@ -50,35 +49,31 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
     /** @param earlier the file of a name that the labels had before a correction, which most often leaves it as it is */
     public int process(
             VideoResult video, OutputFolder output, Function<String, Optional<byte[]>> earlier, StepProgress progress) {
-        String name = "masks of " + video.videoId() + " " + video.tracks().sha256();
-        // Repeated frames are not in the view, but each has its image.
-        boolean resumes = video.info().labelled().count() >= Checkpoint.WORTHWHILE;
-        return Checkpoint.onceInTask(
-                store, name, resumes, progress, checkpoint -> write(video, output, earlier, checkpoint));
-    }
-
-    private int write(
-            VideoResult video, OutputFolder output, Function<String, Optional<byte[]>> earlier, Checkpoint checkpoint) {
         List<String> frameNames = names.of(video.info());
         String folder = OutputNames.MASKS + "/" + SafeNames.require(video.videoId(), "video id") + "/";
         output.tidy(OutputNames.MASKS + "/" + video.videoId());
         LabelledFrames labelled = video.info().labelled();
-        LayeredMasks masks = new LayeredMasks(
-                video.info().width(),
-                video.info().height(),
-                VideoTracks.read(store, video.tracks(), MaskSpill.of(checkpoint), checkpoint).stream()
-                        .filter(track -> track.id() <= MAX_ID)
-                        .map(track -> new LayeredMasks.Layer(track.id(), track.masks()))
-                        .toList());
-        LastImage last = new LastImage();
-        checkpoint.loop("masks written", labelled.count(), LinkedHashMap<String, byte[]>::new, (batch, i) -> {
-            String name = folder + frameNames.get(labelled.frame(i)) + ".png";
-            batch.put(name, last.encode(masks.paint(labelled.frame(i)), () -> earlier.apply(name)));
-            if (batch.size() == BATCH || i + 1 == labelled.count()) {
-                output.writeAll(batch);
-                batch.clear();
+        StepProgress written = progress.counting("masks written", labelled.count());
+        try (MaskSpill spill = MaskSpill.beside(store, progress)) {
+            LayeredMasks masks = new LayeredMasks(
+                    video.info().width(),
+                    video.info().height(),
+                    VideoTracks.read(store, video, spill).tracks().stream()
+                            .filter(track -> track.id() <= MAX_ID)
+                            .map(track -> new LayeredMasks.Layer(track.id(), track.masks()))
+                            .toList());
+            LastImage last = new LastImage();
+            Map<String, byte[]> batch = new LinkedHashMap<>();
+            for (int i = 0; i < labelled.count(); i++) {
+                String name = folder + frameNames.get(labelled.frame(i)) + ".png";
+                batch.put(name, last.encode(masks.paint(labelled.frame(i)), () -> earlier.apply(name)));
+                if (batch.size() == BATCH || i + 1 == labelled.count()) {
+                    output.writeAll(batch);
+                    batch.clear();
+                }
+                written.finished(i + 1);
             }
-        });
+        }
         return labelled.count();
     }
 

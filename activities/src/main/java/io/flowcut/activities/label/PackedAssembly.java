@@ -1,19 +1,26 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.activities.label.PackedBatch.Written;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.packed.FrameRow;
+import io.flowcut.activities.output.packed.MaskRow;
 import io.flowcut.activities.output.packed.PackedManifest;
+import io.flowcut.activities.output.packed.SegmentRow;
 import io.flowcut.activities.output.packed.TableWriter;
+import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
@@ -21,7 +28,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Writes the packed layout, a batch of videos at a time. The parts of a batch are named after its content, so another attempt
@@ -35,6 +45,10 @@ record PackedAssembly(
     record Sizes(int videos, int frames, int rows) {
         static final Sizes STANDARD = new Sizes(1000, 100_000, 1_000_000);
     }
+
+    /** What was written of a batch. The store keeps it, so that a finished batch is not read again. */
+    private record Written(
+            List<PackedManifest.Part> parts, List<PackedManifest.Video> videos, Map<String, Long> tracksByClass) {}
 
     /**
      * @param finished the paths of parts that need not be written again
@@ -60,12 +74,7 @@ record PackedAssembly(
                     .orElse(null);
             if (written == null) {
                 String name = String.format(Locale.ROOT, "%05d-%s", number, key.substring(0, KEY_DIGITS));
-                TableWriter writer = new TableWriter(output, name, sizes.rows(), finished);
-                written = Checkpoint.withinTask(
-                        store,
-                        key,
-                        progress,
-                        checkpoint -> new PackedBatch(store, names, checked, batch, writer, checkpoint).write(entries));
+                written = writeBatch(batch, new TableWriter.Target(output, name, sizes.rows(), finished), entries);
                 StoredJson.keep(store, key, written);
                 progress.stored();
             }
@@ -108,5 +117,68 @@ record PackedAssembly(
                 .input(content.hex())
                 .config(sizes)
                 .hex();
+    }
+
+    private Written writeBatch(List<VideoResult> batch, TableWriter.Target target, StepProgress entries)
+            throws IOException {
+        List<PackedManifest.Video> videos = new ArrayList<>();
+        Map<String, Long> tracksByClass = new TreeMap<>();
+        try (TableWriter<MaskRow> masks = new TableWriter<>(MaskRow.TABLE, target);
+                TableWriter<FrameRow> frames = new TableWriter<>(FrameRow.TABLE, target);
+                TableWriter<SegmentRow> segments = new TableWriter<>(SegmentRow.TABLE, target)) {
+            for (VideoResult video : Outcomes.prefetched(store, batch)) {
+                VideoInfo info = video.info();
+                long masksBefore = masks.rows();
+                long segmentsBefore = segments.rows();
+                VideoTracks.forEach(store, video, progress, track -> {
+                    writeTrack(video, track, masks);
+                    tracksByClass.merge(track.className(), 1L, Long::sum);
+                    entries.finished(0);
+                });
+                writeFrames(video, frames);
+                writeSegments(video, segments, entries);
+                videos.add(new PackedManifest.Video(
+                        video.videoId(),
+                        info.width(),
+                        info.height(),
+                        info.frames(),
+                        masks.rows() - masksBefore,
+                        segments.rows() - segmentsBefore));
+                entries.finished(0);
+            }
+            return new Written(
+                    Stream.of(masks.finish(), frames.finish(), segments.finish())
+                            .flatMap(List::stream)
+                            .toList(),
+                    videos,
+                    tracksByClass);
+        }
+    }
+
+    private void writeTrack(VideoResult video, Track track, TableWriter<MaskRow> table) {
+        boolean byPerson = checked.isChecked(video.info(), track.id()) || VideoTracks.isGiven(video.info(), track);
+        for (TrackMask mask : track.masks()) {
+            if (mask.mask().area() > 0) {
+                table.write(MaskRow.of(video.videoId(), track, byPerson, mask));
+            }
+        }
+    }
+
+    private void writeFrames(VideoResult video, TableWriter<FrameRow> table) {
+        List<String> all = names.of(video.info());
+        LabelledFrames labelled = video.info().labelled();
+        for (int frame = 0; frame < all.size(); frame++) {
+            table.write(new FrameRow(video.videoId(), frame, all.get(frame), labelled.contains(frame)));
+        }
+    }
+
+    private void writeSegments(VideoResult video, TableWriter<SegmentRow> table, StepProgress entries) {
+        try (JsonLines.Reader<UnparsedSegment> segments =
+                JsonLines.open(store, video.segments(), UnparsedSegment.class)) {
+            for (int number = 1; segments.hasNext(); number++) {
+                segments.next().rows(video.videoId(), number).forEach(table::write);
+                entries.finished(0);
+            }
+        }
     }
 }

@@ -1,10 +1,8 @@
 package io.flowcut.activities.label;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
@@ -20,7 +18,6 @@ import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.video.Naming;
@@ -32,7 +29,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -56,7 +52,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         List<MatchingResult> parts =
                 proposers.stream().map(proposer -> match(proposer, shots)).toList();
         if (all.size() == 1 && !all.get(0).tracking().prompts()) {
-            return named(parts.get(0), proposers, () -> false);
+            return named(parts.get(0), proposers, false);
         }
         MatchingResult combined = new VideoMatching(host.store())
                 .combine(
@@ -66,25 +62,15 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         plan.config().matching(),
                         plan.proposers() + " " + TrackCombination.VERSION
                                 + revision.map(Role.Revision::identity).orElse(""),
-                        (found, spill, checkpoint) -> {
-                            List<Track> tracks = found.isEmpty()
-                                    ? List.of()
-                                    : checkpoint.once(() -> combine(found, proposers, plan, spill, checkpoint));
-                            return revision.map(one -> one.change().apply(tracks, spill, checkpoint))
+                        (found, spill) -> {
+                            List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, plan, spill);
+                            return revision.map(one -> one.change().apply(tracks, spill))
                                     .orElse(tracks);
                         },
                         progress);
-        return named(combined, all, () -> hasUnnamed(combined.tracks()));
-    }
-
-    private boolean hasUnnamed(ArtifactRef tracks) {
-        String key = StepKey.of("unnamed tracks", 1).input(tracks).hex();
-        boolean resumes = Checkpoint.isWorthwhile(video);
-        return Checkpoint.remembered(host.store(), key, resumes, Boolean.class, progress, checkpoint -> {
-            Set<String> used = VideoTracks.summarise(
-                    host.store(), tracks, checkpoint, HashSet::new, (names, track) -> names.add(track.className()));
-            return used.contains(ClassNames.NONE);
-        });
+        Set<String> used = new HashSet<>();
+        VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
+        return named(combined, all, used.contains(ClassNames.NONE));
     }
 
     private MatchingResult match(Proposer proposer, List<Integer> shots) {
@@ -113,54 +99,51 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         shots,
                         proposer.tracking().adapt(keys.config().matching()),
                         proposer.tracking(),
-                        progress);
+                        progress.counting("frames matched", video.view().frames()));
     }
 
     /** A weaker proposer first meets its neighbour in the order, so that prompts see all that the others found together. */
-    private List<Track> combine(
-            List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill, Checkpoint checkpoint) {
+    private List<Track> combine(List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill) {
+        StepProgress frames = progress.tally("frames combined");
+        Runnable alive = () -> frames.finished(0);
         List<List<Track>> all = new ArrayList<>(found);
         if (proposers.get(0).role() instanceof Role.KeepsGivenMasks given) {
-            all.set(
-                    0,
-                    checkpoint.once(() -> given.insertion().into(all.get(0), video, host.store(), spill, checkpoint)));
+            all.set(0, given.insertion().into(all.get(0), video, host.store(), spill, progress));
         }
         List<Track> tracks = all.get(all.size() - 1);
         for (int i = all.size() - 2; i >= 0; i--) {
             Proposer stronger = proposers.get(i);
-            List<Track> weak = admitted(tracks, stronger, checkpoint);
+            List<Track> weak = admitted(tracks, stronger);
             TrackCombination.Masks preferred = stronger.tracking().prompts()
                     ? TrackCombination.Masks.FIXED
                     : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
             tracks = stronger.role() instanceof Role.NeedsEvidence
-                    ? new CrossCheck(all.get(i), spill, checkpoint).process(weak)
-                    : new TrackCombination(all.get(i), weak, preferred).process(spill, checkpoint);
+                    ? new CrossCheck(all.get(i), spill, alive).process(weak)
+                    : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
         return Lineage.carry(tracks, all);
     }
 
-    private List<Track> admitted(List<Track> weak, Proposer stronger, Checkpoint checkpoint) {
+    private List<Track> admitted(List<Track> weak, Proposer stronger) {
         View view = View.of(video, host.store());
         BitSet exclusive = new BitSet();
         work.chosenShots(stronger, host, progress).orElse(List.of()).stream()
                 .flatMapToInt(shot -> IntStream.range(shot.first(), shot.end()))
                 .flatMap(view::span)
                 .forEach(exclusive::set);
-        if (exclusive.isEmpty()) {
-            return weak;
-        }
-        return checkpoint.loop("tracks compared with the shots", weak, ArrayList::new, (kept, track) -> {
-            long inside = track.masks().stream()
-                    .filter(mask -> exclusive.get(mask.frame()))
-                    .count();
-            if (2 * inside < track.masks().size()) {
-                kept.add(track);
-            }
-        });
+        return exclusive.isEmpty()
+                ? weak
+                : weak.stream()
+                        .filter(track -> 2
+                                        * track.masks().stream()
+                                                .filter(mask -> exclusive.get(mask.frame()))
+                                                .count()
+                                < track.masks().size())
+                        .toList();
     }
 
     /** @param unnamed whether a track has no class */
-    private MatchingResult named(MatchingResult matched, List<Proposer> proposers, BooleanSupplier unnamed) {
+    private MatchingResult named(MatchingResult matched, List<Proposer> proposers, boolean unnamed) {
         List<Proposer.Classes> naming = proposers.stream()
                 .map(proposer -> proposer.classes(host.store()))
                 .filter(own -> !own.names().isEmpty())
@@ -170,7 +153,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         }
         List<ClassDefinitions.Definition> classes = Stream.concat(
                         naming.stream().flatMap(own -> own.names().stream()),
-                        unnamed.getAsBoolean() ? Stream.of(ClassNames.NONE) : Stream.empty())
+                        unnamed ? Stream.of(ClassNames.NONE) : Stream.empty())
                 .distinct()
                 .map(ClassDefinitions.Definition::of)
                 .toList();

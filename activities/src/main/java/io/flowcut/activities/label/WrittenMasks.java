@@ -1,10 +1,6 @@
 package io.flowcut.activities.label;
 
-import com.google.common.collect.Lists;
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.LongListing;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -13,15 +9,14 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What lies in {@code masks/} of an output folder, counted for each video. Another attempt goes on with the next videos. */
+/** What lies in {@code masks/} of an output folder, counted for each video. */
 public final class WrittenMasks {
-    private final Map<String, Folder> folders;
+    private final Map<String, Folder> folders = new ConcurrentHashMap<>();
 
     private record Folder(int files, Instant oldest) {
         Folder plus(Folder other) {
@@ -29,38 +24,23 @@ public final class WrittenMasks {
         }
     }
 
-    public WrittenMasks(FileSystem files, Location output, ArtifactStore store, StepProgress progress) {
+    public WrittenMasks(FileSystem files, Location output, StepProgress progress) {
         Location masks = output.resolve(OutputNames.MASKS);
-        LongListing listing = new LongListing(files, store, progress);
-        folders = Checkpoint.onceInTask(store, "masks in " + output.uri(), progress, checkpoint -> {
-            List<String> videos = checkpoint.once(() -> foldersIn(listing, masks));
-            StepProgress counted = progress.tally("masks counted");
-            return checkpoint.loop(
-                    "groups of folders counted",
-                    Lists.partition(videos, Parallel.REQUESTS),
-                    HashMap::new,
-                    (all, next) -> all.putAll(countFiles(listing, masks, next, counted)));
-        });
-    }
-
-    private static Map<String, Folder> countFiles(
-            LongListing listing, Location masks, List<String> videos, StepProgress counted) {
-        Map<String, Folder> found = new ConcurrentHashMap<>();
+        StepProgress counted = progress.tally("masks counted");
         Parallel.forEach(
                 masks,
-                videos,
-                video -> listing.list(masks.resolve(video), file -> {
+                foldersIn(files, masks),
+                video -> files.list(masks.resolve(video), file -> {
                     counted.finished(0);
                     if (!file.folder() && file.location().name().endsWith(".png")) {
-                        found.merge(video, new Folder(1, file.modified()), Folder::plus);
+                        folders.merge(video, new Folder(1, file.modified()), Folder::plus);
                     }
                 }));
-        return found;
     }
 
-    private static List<String> foldersIn(LongListing listing, Location masks) {
+    private static List<String> foldersIn(FileSystem files, Location masks) {
         List<String> names = new ArrayList<>();
-        listing.list(masks, entry -> {
+        files.list(masks, entry -> {
             if (entry.folder()) {
                 names.add(entry.location().name());
             }

@@ -1,20 +1,11 @@
 package io.flowcut.activities.objects;
 
-import com.esotericsoftware.kryo.DefaultSerializer;
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.Serializer;
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.google.common.primitives.Ints;
-import com.google.common.primitives.Longs;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.workflows.video.Bisection;
@@ -31,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Holds the masks of the tracks of a video, however long it is. The first megabytes stay in memory, and further masks go to a {@link SpillFile}
@@ -65,11 +58,7 @@ public final class MaskSpill implements AutoCloseable {
     }
 
     MaskSpill(Path folder, long limit, Runnable passed) {
-        this(new SpillFile(folder), limit, passed);
-    }
-
-    private MaskSpill(SpillFile file, long limit, Runnable passed) {
-        this.file = file;
+        file = new SpillFile(folder);
         this.limit = limit;
         this.passed = passed;
     }
@@ -80,12 +69,6 @@ public final class MaskSpill implements AutoCloseable {
         return new MaskSpill(store.spills(), () -> counted.finished(0));
     }
 
-    /** One whose masks are stored with a checkpoint, and live as long. If it resumes, all pages go to the file, so that each is stored only once. */
-    public static MaskSpill of(Checkpoint checkpoint) {
-        return checkpoint.resource(
-                new MaskSpill(checkpoint.spill(), checkpoint.resumes() ? Long.MIN_VALUE : IN_MEMORY, SignOfLife::give));
-    }
-
     /** One in the system's folder for temporary files. */
     public static MaskSpill temporary() {
         return new MaskSpill(WorkFolder.parent(), () -> {});
@@ -94,9 +77,8 @@ public final class MaskSpill implements AutoCloseable {
     /** Collects the masks of one track. */
     public final class Builder {
         private final List<TrackMask> rest = new ArrayList<>();
-        private long[] offsets = new long[0];
-        private int[] firstFrames = new int[0];
-        private int pageCount;
+        private final LongStream.Builder offsets = LongStream.builder();
+        private final IntStream.Builder firstFrames = IntStream.builder();
         private int written;
         private int last = -1;
         private double scores;
@@ -128,10 +110,8 @@ public final class MaskSpill implements AutoCloseable {
         private void write(int count) {
             for (int from = 0; from < count; from += PAGE) {
                 List<TrackMask> page = rest.subList(from, Math.min(count, from + PAGE));
-                offsets = Longs.ensureCapacity(offsets, pageCount + 1, pageCount / 2);
-                firstFrames = Ints.ensureCapacity(firstFrames, pageCount + 1, pageCount / 2);
-                offsets[pageCount] = file.append(encode(page));
-                firstFrames[pageCount++] = page.get(0).frame();
+                offsets.add(file.append(encode(page)));
+                firstFrames.add(page.get(0).frame());
                 held.addAndGet(-bytes(page));
                 passed.run();
             }
@@ -145,7 +125,7 @@ public final class MaskSpill implements AutoCloseable {
                 return List.copyOf(rest);
             }
             write(rest.size());
-            return new Paged(Arrays.copyOf(offsets, pageCount), Arrays.copyOf(firstFrames, pageCount), written);
+            return new Paged(offsets.build().toArray(), firstFrames.build().toArray(), written);
         }
     }
 
@@ -153,18 +133,7 @@ public final class MaskSpill implements AutoCloseable {
         return new Builder();
     }
 
-    /** The same track with its masks in a spill. */
-    public Track hold(Track track) {
-        if (track.masks() instanceof Paged) {
-            return track;
-        }
-        Builder masks = builder();
-        track.masks().forEach(masks::add);
-        return new Track(track.id(), track.score(), masks.build(), track.named(), track.parent());
-    }
-
     /** Masks in the file, in the order of their frames. */
-    @DefaultSerializer(PagedSerializer.class)
     final class Paged extends AbstractList<TrackMask> implements RandomAccess {
         private final long[] offsets;
         private final int[] firstFrames;
@@ -186,10 +155,6 @@ public final class MaskSpill implements AutoCloseable {
             return size;
         }
 
-        private MaskSpill spill() {
-            return MaskSpill.this;
-        }
-
         /** As {@link TrackMask#before}, which reads one page this way. */
         int before(int frame) {
             int at = Bisection.lastAtOrBefore(firstFrames, frame);
@@ -197,23 +162,6 @@ public final class MaskSpill implements AutoCloseable {
                 return PAGE * Math.max(0, at);
             }
             return PAGE * at + TrackMask.before(page(offsets[at]), frame);
-        }
-    }
-
-    /** Makes a checkpoint hold where the masks are, and not the masks. */
-    public static final class PagedSerializer extends Serializer<Paged> {
-        @Override
-        public void write(Kryo kryo, Output out, Paged masks) {
-            kryo.writeObject(out, masks.spill());
-            kryo.writeObject(out, masks.offsets);
-            kryo.writeObject(out, masks.firstFrames);
-            out.writeInt(masks.size);
-        }
-
-        @Override
-        public Paged read(Kryo kryo, Input in, Class<? extends Paged> type) {
-            MaskSpill spill = kryo.readObject(in, MaskSpill.class);
-            return spill.new Paged(kryo.readObject(in, long[].class), kryo.readObject(in, int[].class), in.readInt());
         }
     }
 

@@ -22,9 +22,7 @@ public final class ContactSheet {
     private final int mostColumns;
     private final int cellWidth;
     private final int cellHeight;
-
-    /** The pixels of each cell, so that a checkpoint can hold them; none for an empty cell. */
-    private final List<int[]> cells = new ArrayList<>();
+    private final List<BufferedImage> cells = new ArrayList<>();
 
     /** Four small images in a row. */
     public ContactSheet() {
@@ -61,13 +59,13 @@ public final class ContactSheet {
                 : "..." + caption.substring(caption.length() - LONGEST_CAPTION);
         lettering.draw(graphics, shown, 0, cellHeight + CAPTION - 7, 0x404040, 1);
         graphics.dispose();
-        cells.add(cell.getRGB(0, 0, cellWidth, cellHeight + CAPTION, null, 0, cellWidth));
+        cells.add(cell);
     }
 
     /** Leaves the rest of a row empty. */
     public void endRow() {
         while (cells.size() % mostColumns != 0) {
-            cells.add(new int[0]);
+            cells.add(new BufferedImage(1, 1, BufferedImage.TYPE_INT_ARGB));
         }
     }
 
@@ -77,18 +75,11 @@ public final class ContactSheet {
         int across = cellWidth + GAP;
         int down = cellHeight + CAPTION + GAP;
         BufferedImage sheet = new BufferedImage(columns * across + GAP, rows * down + GAP, BufferedImage.TYPE_INT_RGB);
-        begin(sheet).dispose();
+        Graphics2D graphics = begin(sheet);
         for (int i = 0; i < cells.size(); i++) {
-            int[] pixels = cells.get(i);
-            sheet.setRGB(
-                    GAP + i % columns * across,
-                    GAP + i / columns * down,
-                    cellWidth,
-                    pixels.length / cellWidth,
-                    pixels,
-                    0,
-                    cellWidth);
+            graphics.drawImage(cells.get(i), GAP + i % columns * across, GAP + i / columns * down, null);
         }
+        graphics.dispose();
         return ImageEncoder.png(sheet);
     }
 

@@ -3,7 +3,6 @@ package io.flowcut.activities.output;
 import com.twelvemonkeys.imageio.plugins.tiff.TIFFImageWriterSpi;
 import io.flowcut.activities.image.OmeSet;
 import io.flowcut.activities.image.Tiff;
-import io.flowcut.activities.image.TiffPages;
 import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.workflows.error.FlowCutException;
@@ -26,8 +25,7 @@ public final class LabelTiff {
 
     /** The places of the frames of a file. */
     public static long[] frames(Tiff tiff, Runnable alive) {
-        TiffPages.Lister lister = TiffPages.Lister.reporting(pages -> alive.run());
-        TiffStack stack = TiffStack.inFileOrder(tiff, lister).described(OmeSet.Folder.NONE, lister);
+        TiffStack stack = TiffStack.inFileOrder(tiff, alive).described(OmeSet.Folder.NONE, alive);
         if (stack.channels() * stack.samples() * stack.slices() > 1) {
             throw tiff.broken("not an image of labels: it has colours, channels or slices");
         }

@@ -1,13 +1,17 @@
 package io.flowcut.activities.output;
 
 import com.google.common.collect.Iterables;
-import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.video.VideoResult;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +26,6 @@ import java.util.stream.Stream;
  * replaces an earlier one. Nothing that is held in memory grows with the number of videos.
  */
 public final class Outcomes {
-    private static final int PREFETCHED = 16;
 
     private final StoredPages<VideoOutcome> pages;
 
@@ -39,41 +42,35 @@ public final class Outcomes {
 
     /** The same outcomes, with another result for each video that the function gives one for. */
     public ArtifactRef replace(ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change) {
-        return replace(recorded, change, Checkpoint.none());
+        return replace(recorded, change, StepProgress.UNSHOWN);
     }
 
-    /** The same as a part of a step that resumes. */
+    /** @param outcomes have the changes of all videos before the position {@code next} */
+    private record Cursor(ArtifactRef outcomes, int next) {}
+
+    /** The same as the work of an activity, whose next attempt goes on after the last stored page. */
     public ArtifactRef replace(
-            ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change, Checkpoint checkpoint) {
-        Iterable<VideoOutcome> all = () -> from(0, recorded).iterator();
-        Replacement finished =
-                checkpoint.loop("videos updated", all, () -> new Replacement(recorded), (replacement, outcome) -> {
-                    Optional<VideoResult> video = outcome.result().flatMap(change);
-                    if (video.isPresent()) {
-                        replacement.changed.add(new VideoOutcome(outcome.position(), video, Optional.empty()));
-                    }
-                    if (replacement.changed.size() == StoredPages.SIZE) {
-                        flush(replacement);
-                    }
-                });
-        flush(finished);
-        return finished.stored;
-    }
-
-    private static final class Replacement {
-        private ArtifactRef stored;
-        private final List<VideoOutcome> changed = new ArrayList<>();
-
-        Replacement(ArtifactRef stored) {
-            this.stored = stored;
+            ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change, StepProgress progress) {
+        Cursor start = progress.cursor()
+                .map(text -> Json.own(text.getBytes(StandardCharsets.UTF_8), Cursor.class))
+                .orElse(new Cursor(recorded, 0));
+        StepProgress updated = progress.counting("videos updated", 0);
+        ArtifactRef present = start.outcomes();
+        List<VideoOutcome> changed = new ArrayList<>();
+        for (Iterator<VideoOutcome> all = from(start.next(), recorded).iterator(); all.hasNext(); ) {
+            VideoOutcome outcome = all.next();
+            Optional<VideoResult> video = outcome.result().flatMap(change);
+            if (video.isPresent()) {
+                changed.add(new VideoOutcome(outcome.position(), video, Optional.empty()));
+            }
+            if (changed.size() == StoredPages.SIZE || (!all.hasNext() && !changed.isEmpty())) {
+                present = append(new OutcomesRequest(Optional.of(present), changed));
+                changed.clear();
+                progress.storedUpTo(Json.text(new Cursor(present, outcome.position() + 1)));
+            }
+            updated.finished(outcome.position() + 1);
         }
-    }
-
-    private void flush(Replacement replacement) {
-        if (!replacement.changed.isEmpty()) {
-            replacement.stored = append(new OutcomesRequest(Optional.of(replacement.stored), replacement.changed));
-            replacement.changed.clear();
-        }
+        return present;
     }
 
     /** The last outcome of each video, in the order of the manifest, from a position on. */
@@ -95,7 +92,7 @@ public final class Outcomes {
     /** The same for a reader of only some artifacts of each. */
     public static Iterable<VideoResult> prefetched(
             ArtifactStore store, Iterable<VideoResult> videos, Function<VideoResult, List<ArtifactRef>> read) {
-        return Iterables.concat(Iterables.transform(Iterables.partition(videos, PREFETCHED), some -> {
+        return Iterables.concat(Iterables.transform(Iterables.partition(videos, Parallel.REQUESTS), some -> {
             store.prefetch(some.stream().map(read).flatMap(List::stream).toList());
             return some;
         }));

@@ -1,6 +1,6 @@
 package io.flowcut.activities.shots;
 
-import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,9 +15,6 @@ import java.util.stream.IntStream;
  * is what it was before. Neither is a fade, whose frames differ little.
  */
 public final class ShotChanges {
-    /** What the progress counts. */
-    static final String SEARCHED = "frames searched for cuts";
-
     /** Mean difference of colours, in units of Lab, that a cut makes at least. */
     private static final double CUT = 9;
     /** How many times the difference between the frames around it a cut makes. */
@@ -38,37 +35,30 @@ public final class ShotChanges {
     private FlowPair last = FlowPair.NONE;
     private int frames;
 
-    /** Whether the last two samples look alike. */
-    private boolean quiet = true;
-
     /**
      * The first frame of each shot, by colours alone. Where two samples look alike, the frames between them are not read. Elsewhere all are, and
      * in their order, since a decoder goes back slowly.
      */
-    static List<Integer> withoutFlow(int frames, IntFunction<FrameTokens> colours, Checkpoint checkpoint) {
-        return checkpoint
-                .loop(SEARCHED, frames, ShotChanges::new, (changes, t) -> {
-                    if (t == 0) {
-                        changes.add(FlowPair.NONE, colours.apply(0));
-                    } else if (t % SAMPLED_EVERY == 0 || t == frames - 1) {
-                        changes.addUpTo(t, colours);
-                    }
-                })
-                .finish();
-    }
-
-    private void addUpTo(int sampled, IntFunction<FrameTokens> colours) {
-        FrameTokens before = window.getLast();
-        FrameTokens sample = before;
-        if (quiet) {
-            sample = colours.apply(sampled);
+    static List<Integer> withoutFlow(int frames, IntFunction<FrameTokens> colours, StepProgress progress) {
+        ShotChanges changes = new ShotChanges();
+        FrameTokens sample = colours.apply(0);
+        changes.add(FlowPair.NONE, sample);
+        boolean quiet = true;
+        for (int first = 1; first < frames; first += SAMPLED_EVERY) {
+            int last = Math.min(frames, first + SAMPLED_EVERY) - 1;
+            FrameTokens before = sample;
+            if (quiet) {
+                sample = colours.apply(last);
+                quiet = difference(before, sample, FlowPair.NONE) < CUT / 2;
+            }
+            for (int t = first; t <= last; t++) {
+                sample = quiet ? sample : colours.apply(t);
+                changes.add(FlowPair.NONE, sample);
+            }
             quiet = difference(before, sample, FlowPair.NONE) < CUT / 2;
+            progress.finished(last + 1);
         }
-        while (frames <= sampled) {
-            sample = quiet ? sample : colours.apply(frames);
-            add(FlowPair.NONE, sample);
-        }
-        quiet = difference(before, sample, FlowPair.NONE) < CUT / 2;
+        return changes.finish();
     }
 
     /** Takes the next frame. */

@@ -1,13 +1,11 @@
 package io.flowcut.activities.shots;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.video.FrameRange;
@@ -20,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** The shots of a video, under their key in a store. No track reaches over a cut, whichever proposer found its objects. */
-public record Shots(ArtifactStore store, VideoKeys keys) {
+public record Shots(RecordStore store, VideoKeys keys) {
     /** The name of the step that looks at a whole video, in statistics. */
     public static final String STEP = "objects";
 
@@ -42,12 +40,15 @@ public record Shots(ArtifactStore store, VideoKeys keys) {
             if (store.has(key.hex())) {
                 return new StepStats(STEP, 0, frames, time.seconds());
             }
-            List<Integer> shots = Checkpoint.run(
-                    store,
-                    key.hex(),
-                    frames >= Checkpoint.WORTHWHILE,
-                    progress,
-                    checkpoint -> keys.hasFlow() ? byFlow(checkpoint) : byColours(videos, checkpoint));
+            StepProgress searched = progress.counting("frames searched for cuts", frames);
+            List<Integer> shots;
+            if (keys.hasFlow()) {
+                shots = byFlow(searched);
+            } else {
+                try (FrameSource source = videos.apply(keys.video())) {
+                    shots = ShotChanges.withoutFlow(frames, t -> TokensStep.coloursOf(source.read(t)), searched);
+                }
+            }
             ByteBuffer starts = ByteBuffer.allocate(Integer.BYTES * shots.size());
             shots.forEach(starts::putInt);
             store.write(key.hex(), out -> Records.append(out, starts.array()));
@@ -55,24 +56,15 @@ public record Shots(ArtifactStore store, VideoKeys keys) {
         }
     }
 
-    private List<Integer> byFlow(Checkpoint checkpoint) {
-        try (ChunkedRecords flows = keys.records(store, 0, keys::coarseFlow);
-                ChunkedRecords tokens = keys.records(store, 0, keys::tokens)) {
-            ShotChanges all = checkpoint.loop(
-                    ShotChanges.SEARCHED,
-                    keys.video().frames(),
-                    ShotChanges::new,
-                    (changes, t) ->
-                            changes.add(CoarseFlow.decode(flows.at(t)).flow(), FrameTokens.decode(tokens.at(t))));
-            return all.finish();
+    private List<Integer> byFlow(StepProgress searched) {
+        ShotChanges changes = new ShotChanges();
+        try (VideoRecords records = new VideoRecords(store, keys, 0)) {
+            for (int t = 0; t < keys.video().frames(); t++) {
+                changes.add(records.flow(), records.tokens());
+                searched.finished(t + 1);
+            }
         }
-    }
-
-    private List<Integer> byColours(Function<VideoInfo, FrameSource> videos, Checkpoint checkpoint) {
-        try (FrameSource source = videos.apply(keys.video())) {
-            return ShotChanges.withoutFlow(
-                    keys.video().frames(), t -> TokensStep.coloursOf(source.read(t)), checkpoint);
-        }
+        return changes.finish();
     }
 
     /**

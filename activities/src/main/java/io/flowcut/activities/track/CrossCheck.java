@@ -1,7 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
@@ -42,27 +40,32 @@ public final class CrossCheck {
     private final List<Track> instances;
     private final MasksByFrame<Track> instanceMasks;
     private final MaskSpill spill;
-    private final Checkpoint checkpoint;
+    private final Runnable alive;
 
-    public CrossCheck(List<Track> instances, MaskSpill spill, Checkpoint checkpoint) {
+    /** @param alive run for each mask */
+    public CrossCheck(List<Track> instances, MaskSpill spill, Runnable alive) {
         this.instances = instances;
         this.spill = spill;
-        this.checkpoint = checkpoint;
+        this.alive = alive;
         instanceMasks = new MasksByFrame<>(instances, Track::masks);
     }
 
     public List<Track> process(List<Track> tracks) {
-        long scene = checkpoint.once(() -> Stream.concat(tracks.stream(), instances.stream())
+        long scene = Stream.concat(tracks.stream(), instances.stream())
                 .flatMap(track -> track.masks().stream())
-                .map(mask -> mask.mask().box())
+                .map(mask -> {
+                    alive.run();
+                    return mask.mask().box();
+                })
                 .reduce(Box::with)
                 .map(Box::area)
-                .orElse(0L));
-        List<Track> overruled = checkpoint.once(ArrayList::new);
-        List<Track> kept = checkpoint.loop("tracks checked", tracks, ArrayList::new, (holding, track) -> {
+                .orElse(0L);
+        List<Track> kept = new ArrayList<>();
+        List<Track> overruled = new ArrayList<>();
+        for (Track track : tracks) {
             if (holds(track, scene)) {
-                holding.add(track);
-                return;
+                kept.add(track);
+                continue;
             }
             overruled.add(track.numbered(overruled.size() + 1));
             // Where the network has found nothing, or has not run, nothing can replace the track.
@@ -74,12 +77,12 @@ public final class CrossCheck {
             if (!rest.isEmpty()) {
                 overruled.add(new Track(overruled.size() + 1, track.score(), rest, track.named()));
             }
-        });
+        }
         return combine(kept, combine(instances, overruled));
     }
 
     private List<Track> combine(List<Track> strong, List<Track> weak) {
-        return new TrackCombination(strong, weak, TrackCombination.Masks.STRONG).process(spill, checkpoint);
+        return new TrackCombination(strong, weak, TrackCombination.Masks.STRONG).process(spill, alive);
     }
 
     private boolean holds(Track track, long scene) {
@@ -96,7 +99,7 @@ public final class CrossCheck {
                     inside.merge(seen.index(), both, Long::sum);
                 }
             }
-            SignOfLife.give();
+            alive.run();
         }
         double lead = inside.entrySet().stream()
                 .mapToDouble(
@@ -137,7 +140,7 @@ public final class CrossCheck {
                 Box near = other.masks().get(index).mask().box().grown(NEAR);
                 apart += near.meets(mask.mask().box().grown(NEAR)) ? 0 : 1;
             }
-            SignOfLife.give();
+            alive.run();
         }
         return apart > APART * common;
     }

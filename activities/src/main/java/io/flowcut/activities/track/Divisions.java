@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
@@ -67,18 +66,17 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     }
 
     /** The tracks of a shot, with their parents. */
-    static List<Track> process(List<Track> tracks, TrackingRules rules, MaskSpill spill, Checkpoint checkpoint) {
-        List<Track> rejoined = checkpoint.once(() -> new Divisions(tracks).rejoined(spill, checkpoint));
-        return checkpoint.once(() -> new Divisions(rejoined).divided(rules, spill, checkpoint));
+    static List<Track> process(List<Track> tracks, TrackingRules rules, MaskSpill spill, Runnable alive) {
+        return new Divisions(new Divisions(tracks).rejoined(spill, alive)).divided(rules, spill, alive);
     }
 
-    private List<Track> rejoined(MaskSpill spill, Checkpoint checkpoint) {
+    private List<Track> rejoined(MaskSpill spill, Runnable alive) {
         Map<Integer, Integer> ids = new HashMap<>();
         for (Track part : inOrder()) {
             Optional<Track> whole = origin(part).map(Seen::track).filter(one -> soonBecomeOne(one, part));
             whole.or(() -> body(part)).ifPresent(one -> ids.put(part.id(), ids.getOrDefault(one.id(), one.id())));
         }
-        return ids.isEmpty() ? tracks : rewritten((id, frame) -> ids.getOrDefault(id, id), spill, checkpoint);
+        return ids.isEmpty() ? tracks : rewritten((id, frame) -> ids.getOrDefault(id, id), spill, alive);
     }
 
     private boolean soonBecomeOne(Track whole, Track part) {
@@ -87,7 +85,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
         return first.span().end() - part.span().first() <= BRIEF && endsIn(first, partLasts ? part : whole);
     }
 
-    private List<Track> divided(TrackingRules rules, MaskSpill spill, Checkpoint checkpoint) {
+    private List<Track> divided(TrackingRules rules, MaskSpill spill, Runnable alive) {
         // For each track, the numbers of its pieces from a frame on.
         Map<Integer, NavigableMap<Integer, Integer>> pieces = new HashMap<>();
         IntBinaryOperator piece = (id, frame) -> Optional.ofNullable(pieces.get(id))
@@ -117,7 +115,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
         }
         return parents.isEmpty()
                 ? tracks
-                : rewritten(piece, spill, checkpoint).stream()
+                : rewritten(piece, spill, alive).stream()
                         .map(track -> track.childOf(parents.getOrDefault(track.id(), 0)))
                         .toList();
     }
@@ -233,10 +231,11 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     }
 
     /** Gives each mask the number that its track has in its frame. A new track has the score and class of its first part. */
-    private List<Track> rewritten(IntBinaryOperator number, MaskSpill spill, Checkpoint checkpoint) {
-        Map<Integer, Double> scores = checkpoint.once(HashMap::new);
+    private List<Track> rewritten(IntBinaryOperator number, MaskSpill spill, Runnable alive) {
+        TrackSheet sheet = new TrackSheet(spill);
+        Map<Integer, Double> scores = new HashMap<>();
         int frames = tracks.stream().mapToInt(track -> track.span().end()).max().orElse(0);
-        TrackSheet all = checkpoint.loop("frames renumbered", frames, () -> new TrackSheet(spill), (sheet, frame) -> {
+        for (int frame = 0; frame < frames; frame++) {
             Map<Integer, List<Seen<Track>>> parts = masks.at(frame).stream()
                     .collect(Collectors.groupingBy(
                             seen -> number.applyAsInt(seen.track().id(), seen.frame())));
@@ -246,8 +245,9 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
                 sheet.add(id, first.track().named(), first.mask().with(mask));
                 scores.putIfAbsent(id, first.track().score());
             });
-        });
-        return all.tracks().stream()
+            alive.run();
+        }
+        return sheet.tracks().stream()
                 .map(track -> track.scored(scores.getOrDefault(track.id(), track.score())))
                 .toList();
     }

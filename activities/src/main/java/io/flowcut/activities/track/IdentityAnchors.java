@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -51,7 +50,7 @@ public final class IdentityAnchors {
 
     private final List<Track> given;
     private final List<Track> found;
-    private final Set<Integer> identified = new HashSet<>();
+    private final IntPredicate identified;
     private final MasksByFrame<Track> givenMasks;
     private final MasksByFrame<Track> foundMasks;
 
@@ -73,37 +72,35 @@ public final class IdentityAnchors {
     public IdentityAnchors(List<Track> given, List<Track> found, IntPredicate identified) {
         this.given = given;
         this.found = found;
-        given.stream().mapToInt(Track::id).filter(identified).forEach(this.identified::add);
+        this.identified = identified;
         givenMasks = new MasksByFrame<>(given, Track::masks);
         foundMasks = new MasksByFrame<>(found, Track::masks);
         lastNumber = all().mapToInt(Track::id).max().orElse(0);
-        found.forEach(track -> anchors.add(new TreeMap<>()));
-        // A track of the model keeps its number, unless a given one has that.
-        found.forEach(track -> numbers.put(track.id(), track.id()));
-        given.forEach(track -> numbers.remove(track.id()));
     }
 
     /** Called once. */
-    public List<Track> process(MaskSpill spill, Checkpoint checkpoint) {
-        // A later attempt goes on with the stored object in place of this one.
-        return checkpoint.once(() -> this).continueGiven(spill, checkpoint);
-    }
-
-    private List<Track> continueGiven(MaskSpill spill, Checkpoint checkpoint) {
+    public List<Track> process(MaskSpill spill, Runnable alive) {
         int frames = all().mapToInt(track -> track.span().end()).max().orElse(0);
-        checkpoint.loop("frames anchored", frames, () -> this, IdentityAnchors::anchor);
-        if (numbersAreImpossible(checkpoint)) {
-            return new IdentityAnchors(checkpoint.once(this::frameByFrame), found, id -> false)
-                    .process(spill, checkpoint);
+        found.forEach(track -> anchors.add(new TreeMap<>()));
+        for (int frame = 0; frame < frames; frame++) {
+            anchor(frame);
+            alive.run();
         }
-        checkpoint.forEach("tracks anchored", anchors, this::joinAnonymous);
-        checkpoint.loop("tracks cut", found.size(), () -> owners, (all, index) -> all.add(owners(index)));
-        Set<Integer> continued = checkpoint.once(HashSet::new);
-        TrackSheet sheet = checkpoint.loop(
-                "frames combined",
-                frames,
-                () -> new TrackSheet(spill),
-                (soFar, frame) -> write(frame, soFar, continued));
+        if (numbersAreImpossible(alive)) {
+            return new IdentityAnchors(frameByFrame(), found, id -> false).process(spill, alive);
+        }
+        anchors.forEach(this::joinAnonymous);
+        IntStream.range(0, found.size()).forEach(index -> owners.add(owners(index)));
+        // A track of the model keeps its number, unless a given one has that.
+        found.forEach(track -> numbers.put(track.id(), track.id()));
+        given.forEach(track -> numbers.remove(track.id()));
+
+        TrackSheet sheet = new TrackSheet(spill);
+        Set<Integer> continued = new HashSet<>();
+        for (int frame = 0; frame < frames; frame++) {
+            write(frame, sheet, continued);
+            alive.run();
+        }
         List<Track> tracks = sheet.tracks();
         tracks.replaceAll(one -> continued.contains(one.id()) ? one.scored(Math.min(one.score(), BEST_SCORE)) : one);
         return Lineage.carry(tracks, List.of(given, found));
@@ -132,33 +129,26 @@ public final class IdentityAnchors {
     }
 
     /** Whether most switches that the given numbers ask for cannot have happened. */
-    private boolean numbersAreImpossible(Checkpoint checkpoint) {
-        int[] balances = checkpoint.loop(
-                "tracks checked",
-                found.size(),
-                () -> new int[found.size()],
-                (all, index) -> all[index] = balanceOfSwitches(index));
-        return IntStream.of(balances).sum() > 0;
-    }
-
-    /** The switches of a track that cannot have happened, less those that can. */
-    private int balanceOfSwitches(int index) {
+    private boolean numbersAreImpossible(Runnable alive) {
         int balance = 0;
-        Map.Entry<Integer, Track> before = null;
-        for (Map.Entry<Integer, Track> anchor : anchors.get(index).entrySet()) {
-            Track object = anchor.getValue();
-            if (!identified.contains(object.id())) {
-                continue;
+        for (int index = 0; index < found.size(); index++) {
+            Map.Entry<Integer, Track> before = null;
+            for (Map.Entry<Integer, Track> anchor : anchors.get(index).entrySet()) {
+                Track object = anchor.getValue();
+                if (!identified.test(object.id())) {
+                    continue;
+                }
+                // An object that is labelled for the first time may have been born meanwhile.
+                if (before != null
+                        && before.getValue().id() != object.id()
+                        && object.span().first() <= before.getKey()) {
+                    balance += maySwitch(index, before.getKey(), anchor.getKey(), object) ? -1 : 1;
+                    alive.run();
+                }
+                before = anchor;
             }
-            // An object that is labelled for the first time may have been born meanwhile.
-            if (before != null
-                    && before.getValue().id() != object.id()
-                    && object.span().first() <= before.getKey()) {
-                balance += maySwitch(index, before.getKey(), anchor.getKey(), object) ? -1 : 1;
-            }
-            before = anchor;
         }
-        return balance;
+        return balance > 0;
     }
 
     /** Whether, between two anchors, a track was lost or doubted, or has touched one that had its later object at first. */
@@ -208,11 +198,11 @@ public final class IdentityAnchors {
     /** An object without an identity is the one that its track showed before, or else the first that has an identity. */
     private void joinAnonymous(NavigableMap<Integer, Track> own) {
         Optional<Track> before = own.values().stream()
-                .filter(track -> identified.contains(track.id()))
+                .filter(track -> identified.test(track.id()))
                 .findFirst();
         for (Map.Entry<Integer, Track> anchor : own.entrySet()) {
             Track object = anchor.getValue();
-            Track same = identified.contains(object.id()) ? object : before.orElse(object);
+            Track same = identified.test(object.id()) ? object : before.orElse(object);
             aliases.put(object.id(), same);
             anchor.setValue(same);
             before = Optional.of(same);

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.MaskSpill;
@@ -13,7 +12,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -91,30 +89,28 @@ final class Individuals {
     }
 
     /** At most so many tracks. */
-    static List<Track> of(List<Fragment> fragments, int count, MaskSpill spill, Checkpoint checkpoint) {
-        Individuals individuals = checkpoint.once(() -> new Individuals(count, spill));
-        List<Fragment> pieces = checkpoint.loop(
-                "tracks divided", fragments, ArrayList::new, (all, one) -> all.addAll(one.wayAndRest(spill)));
-        Map<Integer, List<Fragment>> byFirstFrame =
-                checkpoint.once(() -> individuals.withoutSurplus(pieces, checkpoint).stream()
-                        .collect(Collectors.groupingBy(Fragment::first, TreeMap::new, Collectors.toList())));
-        checkpoint.forEach(
-                "tracks identified",
-                byFirstFrame.entrySet(),
-                appearing -> individuals.identify(appearing.getKey(), appearing.getValue()));
+    static List<Track> of(List<Fragment> fragments, int count, MaskSpill spill) {
+        Individuals individuals = new Individuals(count, spill);
+        List<Fragment> pieces = fragments.stream()
+                .flatMap(one -> one.wayAndRest(spill).stream())
+                .toList();
+        individuals.withoutSurplus(pieces).stream()
+                .collect(Collectors.groupingBy(Fragment::first, TreeMap::new, Collectors.toList()))
+                .forEach(individuals::identify);
         return IntStream.range(0, individuals.known.size())
                 .mapToObj(i -> individuals.known.get(i).track(i + 1))
                 .toList();
     }
 
     /** Leaves no more fragments at a time than were counted. The most convincing go first, and the others keep their longest run that has room. */
-    private List<Fragment> withoutSurplus(List<Fragment> fragments, Checkpoint checkpoint) {
+    private List<Fragment> withoutSurplus(List<Fragment> fragments) {
         int frames = fragments.stream()
                 .mapToInt(one -> one.track().span().end())
                 .max()
                 .orElse(0);
-        int[] taken = checkpoint.once(() -> new int[frames]);
-        return checkpoint.loop("tracks counted", byWeight(fragments), ArrayList::new, (kept, one) -> {
+        int[] taken = new int[frames];
+        List<Fragment> kept = new ArrayList<>();
+        for (Fragment one : byWeight(fragments)) {
             Track track = one.track();
             FrameRange span = track.span();
             int from = span.first();
@@ -134,7 +130,8 @@ final class Individuals {
                 IntStream.range(part.first(), part.track().span().end()).forEach(t -> taken[t]++);
                 kept.add(part);
             }
-        });
+        }
+        return kept;
     }
 
     /** A fragment convinces by its length and its score, by being as large as most are, and doubly if it travels. */

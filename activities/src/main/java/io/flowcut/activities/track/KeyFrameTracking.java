@@ -1,7 +1,6 @@
 package io.flowcut.activities.track;
 
 import com.google.common.collect.Lists;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowField;
@@ -22,7 +21,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class KeyFrameTracking {
     /** The objects whose identities the user gave, which need no matching. */
     private final TrackSheet given;
 
-    private final BitSet keys = new BitSet();
+    private final IntStream.Builder keys = IntStream.builder();
 
     /** The key frames, by their indices, in which only some objects were looked for. */
     private final BitSet partial = new BitSet();
@@ -83,7 +83,7 @@ final class KeyFrameTracking {
             back = FlowPath.chain(Lists.reverse(steps), FlowPair::backward);
             waiting = objects.get();
             since.clear();
-            keys.set(frames);
+            keys.add(frames);
             partial.set(tracked, waiting.partial());
         }
         since.add(motion);
@@ -136,24 +136,16 @@ final class KeyFrameTracking {
      *
      * @param motions gives the motion of the shot's frames once more
      */
-    List<Track> finish(IntFunction<Motion> motions, Checkpoint checkpoint) {
-        List<Track> tracks = checkpoint.once(() -> inKeyFrames(checkpoint));
-        // Prompts say themselves where an object is hidden.
-        int maxGap = rules.prompts() ? 1 : config.maxGap();
-        return new MaskInterpolation(keys.stream().toArray(), partial, frames, maxGap)
-                .process(tracks, motions, spill, checkpoint);
-    }
-
-    private List<Track> inKeyFrames(Checkpoint checkpoint) {
-        List<Track> tracks = new ArrayList<>(checkpoint.once(() -> {
-            track();
-            return given.tracks();
-        }));
+    List<Track> finish(Supplier<Motion> motions) {
+        track();
+        List<Track> tracks = new ArrayList<>(given.tracks());
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
-        for (Track track : tracker.finish(checkpoint)) {
+        for (Track track : tracker.finish()) {
             tracks.add(track.numbered(++last));
         }
-        return tracks;
+        // Prompts say themselves where an object is hidden.
+        int maxGap = rules.prompts() ? 1 : config.maxGap();
+        return new MaskInterpolation(keys.build().toArray(), partial, frames, maxGap).process(tracks, motions, spill);
     }
 
     boolean isGiven(Track track) {

@@ -1,7 +1,6 @@
 package io.flowcut.activities.track;
 
 import com.google.common.collect.Lists;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.BoxedMask;
@@ -17,9 +16,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -44,47 +42,35 @@ record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
     /** A track, and the masks that it has got so far. */
     private record Filling(Track track, MaskSpill.Builder masks) {}
 
-    /** All tracks, those that have not begun, and those that may have a mask in the present interval. */
-    private record Sweep(List<Filling> all, Deque<Filling> coming, List<Filling> active) {
-        static Sweep of(List<Track> tracks, MaskSpill spill) {
-            List<Filling> all = tracks.stream()
-                    .map(track -> new Filling(track, spill.builder()))
-                    .toList();
-            Deque<Filling> coming = all.stream()
-                    .sorted(Comparator.comparingInt(one -> one.track().span().first()))
-                    .collect(Collectors.toCollection(ArrayDeque::new));
-            return new Sweep(all, coming, new ArrayList<>());
-        }
-    }
-
     /** @param missed whether it was not detected in the key frames nearby */
     private record Claim(Filling owner, Rle mask, double score, boolean missed) {}
 
     /**
      * @param tracks whose frames are indices of key frames
-     * @param motions is asked for the frames of the shot in ascending order
+     * @param motions is asked once for each frame of the shot, in order
      */
-    List<Track> process(List<Track> tracks, IntFunction<Motion> motions, MaskSpill spill, Checkpoint checkpoint) {
-        Sweep swept = checkpoint.loop(
-                "intervals between key frames filled",
-                keys.length + 1,
-                () -> Sweep.of(tracks, spill),
-                (sweep, next) -> fillBefore(next, sweep, motions));
-        return checkpoint.once(() -> finish(swept.all()));
-    }
-
-    private void fillBefore(int next, Sweep sweep, IntFunction<Motion> motions) {
-        List<Motion> motion = IntStream.rangeClosed(start(next - 1), Math.min(start(next), frames - 1))
-                .mapToObj(motions)
+    List<Track> process(List<Track> tracks, Supplier<Motion> motions, MaskSpill spill) {
+        List<Filling> all = tracks.stream()
+                .map(track -> new Filling(track, spill.builder()))
                 .toList();
-        while (!sweep.coming.isEmpty() && sweep.coming.getFirst().track().span().first() <= next) {
-            sweep.active.add(sweep.coming.removeFirst());
+        Deque<Filling> coming = all.stream()
+                .sorted(Comparator.comparingInt(one -> one.track().span().first()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        List<Filling> active = new ArrayList<>();
+        Motion last = motions.get();
+        for (int key = -1; key < keys.length; key++) {
+            int next = key + 1;
+            List<Motion> motion = new ArrayList<>(List.of(last));
+            while (motion.size() <= Math.min(start(next), frames - 1) - start(key)) {
+                last = motions.get();
+                motion.add(last);
+            }
+            while (!coming.isEmpty() && coming.getFirst().track().span().first() <= next) {
+                active.add(coming.removeFirst());
+            }
+            new Interval(key, motion).fill(active);
+            active.removeIf(one -> one.track().span().end() <= next);
         }
-        new Interval(next - 1, motion).fill(sweep.active);
-        sweep.active.removeIf(one -> one.track().span().end() <= next);
-    }
-
-    private static List<Track> finish(List<Filling> all) {
         List<Track> filled = new ArrayList<>();
         for (Filling one : all) {
             Track track = one.track();

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
@@ -25,33 +24,26 @@ import java.util.function.Consumer;
  */
 public final class SegmentBuilder {
     private final int maxGap;
+    private final Consumer<Segment> sink;
     private final MaskMatcher matcher;
 
     /** The last frames, the latest first. */
     private final Deque<FrameObjects> window = new ArrayDeque<>();
 
-    public SegmentBuilder(MatchingConfig config) {
+    /** @param sink receives the segments, ordered by their last frame */
+    public SegmentBuilder(MatchingConfig config, Consumer<Segment> sink) {
         this.maxGap = config.maxGap();
+        this.sink = sink;
         matcher = new MaskMatcher(config.minIou());
     }
 
     /** Builds the segments of tracks, within the shots that begin at some frames. Only the frames of the view are in one. */
     public static void build(
             VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        build(video, view, shots, config, sink, Checkpoint.none());
-    }
-
-    /** The same as a part of a step that resumes. The sink has to write to a value of the checkpoint. */
-    static void build(
-            VideoTracks video,
-            View view,
-            List<Integer> shots,
-            MatchingConfig config,
-            Consumer<Segment> sink,
-            Checkpoint checkpoint) {
+        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(view.renumbered(segment)));
         MasksByFrame<Track> masks = new MasksByFrame<>(video.tracks(), Track::masks);
         Set<Integer> cuts = new HashSet<>(shots);
-        checkpoint.loop("frames paired", view.frames(), () -> new SegmentBuilder(config), (builder, distinct) -> {
+        for (int distinct = 0; distinct < view.frames(); distinct++) {
             if (cuts.contains(view.start(distinct))) {
                 builder.cut();
             }
@@ -61,26 +53,20 @@ public final class SegmentBuilder {
                 Identity identity = new Identity(0, track.id(), true);
                 objects.add(new FrameObject(seen.pixels(), track.score()).with(identity, track.className(), null));
             }
-            builder.pair(
-                    new FrameObjects(distinct, video.width(), video.height(), objects),
-                    segment -> sink.accept(view.renumbered(segment)));
-        });
+            builder.pair(new FrameObjects(distinct, video.width(), video.height(), objects));
+        }
     }
 
-    /**
-     * Takes the next frame of the video. Identities do not count here: masks are matched as in the paper, on which workers of all releases agree.
-     *
-     * @param sink receives the segments that end with this frame
-     */
-    public void add(FrameObjects masks, Consumer<Segment> sink) {
+    /** Takes the next frame of the video. Identities do not count here: masks are matched as in the paper, on which workers of all releases agree. */
+    public void add(FrameObjects masks) {
         if (!window.isEmpty() && window.getFirst().frame() + 1 != masks.frame()) {
             throw new IllegalArgumentException("frame " + masks.frame() + " is not the next one");
         }
         List<FrameObject> anonymous = ComputedList.of(masks.objects(), one -> one.with(null, one.category(), null));
-        pair(new FrameObjects(masks.frame(), masks.width(), masks.height(), anonymous), sink);
+        pair(new FrameObjects(masks.frame(), masks.width(), masks.height(), anonymous));
     }
 
-    private void pair(FrameObjects masks, Consumer<Segment> sink) {
+    private void pair(FrameObjects masks) {
         for (FrameObjects earlier : window) {
             List<Segment.SegmentObject> objects = objects(earlier.objects(), masks.objects());
             if (!objects.isEmpty()) {

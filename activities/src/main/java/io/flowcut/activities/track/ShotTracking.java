@@ -1,7 +1,7 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.objects.DistantParts;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 /** Makes the tracks and segments of the shots of a video, one shot after the other. Not thread-safe. */
@@ -35,15 +34,13 @@ final class ShotTracking implements AutoCloseable {
     private final VideoMotion motionsAgain;
 
     private final FrameObjectsCodec codec = new FrameObjectsCodec();
-    private final Checkpoint checkpoint;
+    private final List<Track> found = new ArrayList<>();
 
-    /**
-     * The tracks of the shots so far.
-     *
-     * @param families the tracks of each shot in which objects may divide, under the numbers that their parents refer to
-     * @param given the tracks whose identities the user gave, which go on from shot to shot
-     */
-    private record Tracked(List<Track> found, List<List<Track>> families, TrackSheet given) {}
+    /** The tracks of each shot in which objects may divide, under the numbers that their parents refer to. */
+    private final List<List<Track>> families = new ArrayList<>();
+
+    /** The tracks whose identities the user gave. They go on from shot to shot. */
+    private final TrackSheet given;
 
     /**
      * @param records the masks of the view's frames; closed with this
@@ -56,8 +53,7 @@ final class ShotTracking implements AutoCloseable {
             ObjectCount count,
             MaskSpill spill,
             ChunkedRecords records,
-            Supplier<VideoMotion> motions,
-            Checkpoint checkpoint) {
+            Supplier<VideoMotion> motions) {
         this.view = view;
         this.config = config;
         this.rules = rules;
@@ -66,7 +62,7 @@ final class ShotTracking implements AutoCloseable {
         this.records = records;
         this.motions = motions.get();
         motionsAgain = motions.get();
-        this.checkpoint = checkpoint;
+        given = new TrackSheet(spill);
     }
 
     /**
@@ -74,75 +70,74 @@ final class ShotTracking implements AutoCloseable {
      *
      * @param sink receives the segments of masks that are given for all frames, likewise
      */
-    List<Track> process(List<Integer> shots, Consumer<Segment> sink) {
-        Supplier<Tracked> none = () -> new Tracked(new ArrayList<>(), new ArrayList<>(), new TrackSheet(spill));
-        return checkpoint.once(() -> numbered(checkpoint.loop("shots tracked", shots.size(), none, (tracked, i) -> {
+    List<Track> process(List<Integer> shots, Consumer<Segment> sink, StepProgress progress) {
+        for (int i = 0; i < shots.size(); i++) {
             FrameRange shot = new FrameRange(shots.get(i), i + 1 < shots.size() ? shots.get(i + 1) : view.frames());
             if (rules.keyFrames()) {
-                fromKeyFrames(shot, tracked);
+                fromKeyFrames(shot, progress);
             } else {
-                tracked.found.addAll(inWhole(checkpoint.once(() -> fromAllFrames(shot, sink)), shot));
+                found.addAll(inWhole(fromAllFrames(shot, sink, progress), shot));
             }
-        })));
-    }
-
-    private static List<Track> numbered(Tracked tracked) {
-        List<Track> tracks = new ArrayList<>(tracked.given.tracks());
+        }
+        List<Track> tracks = new ArrayList<>(given.tracks());
         int id = 0;
-        for (Track track : TrackBuilder.ranked(tracked.found)) {
+        for (Track track : TrackBuilder.ranked(found)) {
             do {
                 id++;
-            } while (tracked.given.has(id));
+            } while (given.has(id));
             tracks.add(track.numbered(id));
         }
         tracks.sort(Comparator.comparingInt(Track::id));
-        return tracked.families.isEmpty() ? tracks : Lineage.carry(tracks, tracked.families);
+        return families.isEmpty() ? tracks : Lineage.carry(tracks, families);
     }
 
     private List<Track> inWhole(List<Track> tracks, FrameRange shot) {
-        return checkpoint.loop(
-                "tracks placed in the video",
-                tracks,
-                ArrayList::new,
-                (placed, track) -> view.inWhole(track, shot.first(), spill).ifPresent(placed::add));
+        return tracks.stream()
+                .flatMap(track -> view.inWhole(track, shot.first(), spill).stream())
+                .toList();
     }
 
-    private List<Track> fromAllFrames(FrameRange shot, Consumer<Segment> sink) {
-        SegmentBuilder segments = checkpoint.once(() -> new SegmentBuilder(config));
-        Tracker finished = eachFrame(shot, () -> new Tracker(config, rules, count, spill), (tracker, t) -> {
-            FrameObjects frame = usable(codec.decode(records.at(t)));
-            segments.add(frame, segment -> sink.accept(view.inWhole(segment)));
+    private List<Track> fromAllFrames(FrameRange shot, Consumer<Segment> sink, StepProgress progress) {
+        SegmentBuilder segments = new SegmentBuilder(config, segment -> sink.accept(view.inWhole(segment)));
+        Tracker tracker = new Tracker(config, rules, count, spill);
+        for (int t = shot.first(); t < shot.end(); t++) {
+            FrameObjects frame = usable(codec.decode(records.next()));
+            segments.add(frame);
+
             tracker.add(
                     new FrameObjects(frame.frame() - shot.first(), frame.width(), frame.height(), frame.objects()),
-                    motions.at(t));
-        });
-        return finished.finish(checkpoint);
+                    motions.next());
+            progress.finished(t + 1);
+        }
+        return tracker.finish();
     }
 
-    private void fromKeyFrames(FrameRange shot, Tracked tracked) {
+    private void fromKeyFrames(FrameRange shot, StepProgress progress) {
         KeyFrameCodec keyFrames = new KeyFrameCodec();
-        KeyFrameTracking tracking = eachFrame(
-                shot,
-                () -> new KeyFrameTracking(config, rules, count, spill),
-                (tracker, t) -> tracker.add(keyFrames.decode(records.at(t)).map(this::usable), motions.at(t)));
-        List<Track> tracks = checkpoint.once(() -> tracking.finish(t -> motionsAgain.at(shot.first() + t), checkpoint));
+        KeyFrameTracking tracking = new KeyFrameTracking(config, rules, count, spill);
+        for (int t = shot.first(); t < shot.end(); t++) {
+            tracking.add(keyFrames.decode(records.next()).map(this::usable), motions.next());
+            progress.finished(t + 1);
+        }
+        StepProgress filled = progress.tally("frames filled");
+        List<Track> tracks = tracking.finish(() -> {
+            filled.finished(0);
+            return motionsAgain.next();
+        });
+
         if (rules.findsDivisions()) {
-            List<Track> related = inWhole(Divisions.process(tracks, rules, spill, checkpoint), shot);
-            tracked.found.addAll(related);
-            tracked.families.add(related);
+            List<Track> related = inWhole(Divisions.process(tracks, rules, spill, () -> filled.finished(0)), shot);
+            found.addAll(related);
+            families.add(related);
             return;
         }
-        checkpoint.forEach("tracks collected", inWhole(tracks, shot), track -> {
+        for (Track track : inWhole(tracks, shot)) {
             if (tracking.isGiven(track)) {
-                track.masks().forEach(mask -> tracked.given.add(track.id(), track.named(), mask));
+                track.masks().forEach(mask -> given.add(track.id(), track.named(), mask));
             } else {
-                tracked.found.add(track);
+                found.add(track);
             }
-        });
-    }
-
-    private <S> S eachFrame(FrameRange shot, Supplier<S> start, ObjIntConsumer<S> add) {
-        return checkpoint.loop("frames matched", shot, view.frames(), start, add);
+        }
     }
 
     private FrameObjects usable(FrameObjects frame) {

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowField;
@@ -83,7 +82,7 @@ public final class TrackBuilder {
         this.spill = spill;
         linker = new FrameLinker<>(config.maxGap());
         crossings = new Crossings(rules.individuals());
-        joiner = new TrackletLinker(config.relinkGap(), rules, camera);
+        joiner = new TrackletLinker(config.relinkGap(), rules, frame -> Objects.requireNonNull(camera.get(frame)));
     }
 
     /**
@@ -238,24 +237,16 @@ public final class TrackBuilder {
 
     /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
     public List<Track> finish() {
-        return finish(Checkpoint.none());
-    }
-
-    /** The same as a part of a step that resumes. */
-    List<Track> finish(Checkpoint checkpoint) {
-        List<Fragment> all = checkpoint.once(() -> {
-            link(frames);
-            settle(frames);
-            finished.removeIf(one -> one.track().masks().size() < fewestFrames());
-            return finished;
-        });
-        List<Fragment> kept = (rules.needsEvidence() ? TrackEvidence.scored(all, frames, checkpoint) : all)
+        link(frames);
+        settle(frames);
+        finished.removeIf(one -> one.track().masks().size() < fewestFrames());
+        List<Fragment> kept = (rules.needsEvidence() ? TrackEvidence.scored(finished, frames) : finished)
                 .stream()
                         .filter(one -> one.track().score() >= config.minTrackScore())
                         .toList();
         return ranked(
                 rules.count() > 0
-                        ? Individuals.of(kept, rules.count(), spill, checkpoint)
+                        ? Individuals.of(kept, rules.count(), spill)
                         : kept.stream().map(Fragment::track).toList());
     }
 

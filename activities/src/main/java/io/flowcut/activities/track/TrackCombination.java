@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
@@ -82,15 +81,12 @@ public final class TrackCombination {
                 .orElse(0);
     }
 
-    public List<Track> process(MaskSpill spill, Checkpoint checkpoint) {
-        return checkpoint.once(() -> combine(spill, checkpoint));
-    }
-
-    private List<Track> combine(MaskSpill spill, Checkpoint checkpoint) {
+    /** @param alive run for each frame */
+    public List<Track> process(MaskSpill spill, Runnable alive) {
         Map<Integer, Track> origins = new HashMap<>();
         strong.forEach(track -> origins.put(track.id(), track));
         int last = strong.stream().mapToInt(Track::id).max().orElse(0);
-        List<Map<Integer, Overlap>> overlaps = overlaps(checkpoint);
+        List<Map<Integer, Overlap>> overlaps = overlaps(alive);
         Map<Integer, Use> uses = new HashMap<>();
         for (int i = 0; i < weak.size(); i++) {
             Track track = weak.get(i);
@@ -108,25 +104,27 @@ public final class TrackCombination {
             }
         }
         IntFunction<Track> origin = id -> Objects.requireNonNull(origins.get(id));
-        TrackSheet all = checkpoint.loop("frames combined", frames, () -> new TrackSheet(spill), (sheet, frame) -> {
+        TrackSheet sheet = new TrackSheet(spill);
+        for (int frame = 0; frame < frames; frame++) {
             Map<Integer, TrackMask> masks = new TreeMap<>();
             strongMasks.at(frame).forEach(seen -> masks.put(seen.track().id(), seen.mask()));
             for (Seen<Track> seen : weakMasks.at(frame)) {
                 Optional.ofNullable(uses.get(seen.track().id())).ifPresent(use -> apply(use, seen.mask(), masks));
             }
             masks.forEach((id, mask) -> sheet.add(id, origin.apply(id).named(), mask));
-        });
-        List<Track> tracks = all.tracks();
+            alive.run();
+        }
+        List<Track> tracks = sheet.tracks();
         tracks.replaceAll(track -> track.scored(origin.apply(track.id()).score()));
         return preferred == Masks.FIXED ? tracks : TrackBuilder.ranked(tracks);
     }
 
     /** For each weak track, by the ids of the strong ones. */
-    private List<Map<Integer, Overlap>> overlaps(Checkpoint checkpoint) {
-        List<Map<Integer, Overlap>> none = Stream.<Map<Integer, Overlap>>generate(TreeMap::new)
+    private List<Map<Integer, Overlap>> overlaps(Runnable alive) {
+        List<Map<Integer, Overlap>> overlaps = Stream.<Map<Integer, Overlap>>generate(TreeMap::new)
                 .limit(weak.size())
                 .toList();
-        return checkpoint.loop("frames compared", frames, () -> none, (overlaps, frame) -> {
+        for (int frame = 0; frame < frames; frame++) {
             List<Seen<Track>> others = strongMasks.at(frame);
             for (Seen<Track> one : weakMasks.at(frame)) {
                 for (Seen<Track> other : others) {
@@ -137,7 +135,9 @@ public final class TrackCombination {
                     overlap.strong += other.pixels().area();
                 }
             }
-        });
+            alive.run();
+        }
+        return overlaps;
     }
 
     /** The strong tracks that lie mostly in a weak one, if they fill it; otherwise none. */

@@ -1,10 +1,8 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.TrackMask;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,16 +52,15 @@ final class TrackEvidence {
     private final double usualArea;
     private final int frames;
 
-    private TrackEvidence(List<Fragment> all, int frames, Checkpoint checkpoint) {
+    private TrackEvidence(List<Fragment> all, int frames) {
         this.frames = frames;
         usualArea = Fragment.usualArea(all);
-        List<Fragment> living = checkpoint.loop("tracks examined", all, ArrayList::new, (certain, one) -> {
-            if (Math.max(travel(one, JOURNEY), stirring(one)) * wholeness(one) * steadiness(one) * permanence(one)
-                    > CERTAIN) {
-                certain.add(one);
-            }
-        });
-        examples = living.stream()
+        examples = all.stream()
+                .filter(one -> Math.max(travel(one, JOURNEY), stirring(one))
+                                * wholeness(one)
+                                * steadiness(one)
+                                * permanence(one)
+                        > CERTAIN)
                 .sorted(Comparator.comparingInt(Fragment::length).reversed())
                 .limit(EXAMPLES)
                 .toList();
@@ -75,13 +72,11 @@ final class TrackEvidence {
     }
 
     /** @param all with the mean score of their masks as their score */
-    static List<Fragment> scored(List<Fragment> all, int frames, Checkpoint checkpoint) {
-        TrackEvidence evidence = new TrackEvidence(all, frames, checkpoint);
-        return checkpoint.loop(
-                "tracks scored",
-                all,
-                ArrayList::new,
-                (scored, one) -> scored.add(one.with(one.track().scored(evidence.score(one)))));
+    static List<Fragment> scored(List<Fragment> all, int frames) {
+        TrackEvidence evidence = new TrackEvidence(all, frames);
+        return all.stream()
+                .map(one -> one.with(one.track().scored(evidence.score(one))))
+                .toList();
     }
 
     private double score(Fragment one) {

@@ -1,13 +1,11 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.config.MatchingConfig;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,9 +33,8 @@ final class Tracker {
     }
 
     /** As {@link TrackBuilder#finish}. */
-    List<Track> finish(Checkpoint checkpoint) {
-        List<Track> tracks = new ArrayList<>();
-        builders.forEach(builder -> tracks.addAll(checkpoint.once(() -> builder.finish(checkpoint))));
-        return TrackBuilder.ranked(tracks);
+    List<Track> finish() {
+        return TrackBuilder.ranked(
+                builders.stream().flatMap(builder -> builder.finish().stream()).toList());
     }
 }

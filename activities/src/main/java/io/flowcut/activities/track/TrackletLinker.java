@@ -14,10 +14,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param camera the camera's motion from each frame to the next
  */
-record TrackletLinker(int relinkGap, TrackingRules rules, Map<Integer, Homography> camera) {
+record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography> camera) {
     /** Share of the usual area from which a sighting counts. */
     private static final double WHOLE = 1.0 / 3;
 
@@ -273,7 +273,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, Map<Integer, Homograph
         double v = from.y();
         double w = 1;
         for (int t = from.frame(); t < to; t++) {
-            double[] m = Objects.requireNonNull(camera.get(t)).values();
+            double[] m = camera.apply(t).values();
             double nextU = m[0] * u + m[1] * v + m[2] * w;
             double nextV = m[3] * u + m[4] * v + m[5] * w;
             w = m[6] * u + m[7] * v + m[8] * w;

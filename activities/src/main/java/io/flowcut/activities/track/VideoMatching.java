@@ -1,13 +1,13 @@
 package io.flowcut.activities.track;
 
 import com.google.common.collect.Iterables;
-import io.flowcut.activities.base.step.Checkpoint;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.base.storage.SpilledJsonLines;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.objects.MaskSpill;
@@ -22,18 +22,16 @@ import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
 public record VideoMatching(ArtifactStore store) {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 23;
+    public static final int VERSION = 24;
 
     /** Added to the key for what was {@link Found}. */
     private static final String RESULT = ".result";
@@ -82,35 +80,31 @@ public record VideoMatching(ArtifactStore store) {
                 .hex();
         Supplier<VideoMotion> motions =
                 () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
-        return stored(video, key, progress, checkpoint -> {
+        return stored(video, key, () -> {
             View view = View.of(video, store);
             ObjectCount count = ObjectCount.of(rules.count(), video.view(), store);
             boolean counted = rules.count() > 0;
-            MaskSpill spill = MaskSpill.of(checkpoint);
-            SpilledJsonLines segments = checkpoint.once(() -> new SpilledJsonLines(checkpoint.spill()));
-            try (ShotTracking tracking = new ShotTracking(
-                    view, config, rules, count, spill, records(sources.masks()), motions, checkpoint)) {
+            try (MaskSpill spill = MaskSpill.beside(store, progress);
+                    JsonLines segments = new JsonLines(store);
+                    ShotTracking tracking =
+                            new ShotTracking(view, config, rules, count, spill, records(sources.masks()), motions)) {
                 // Counted individuals stay through all cuts, and what is none of them makes no segment.
                 List<Track> tracks = counted
-                        ? tracking.process(List.of(0), segment -> {})
-                        : tracking.process(shots, segments::write);
+                        ? tracking.process(List.of(0), segment -> {}, progress)
+                        : tracking.process(shots, segments::write, progress);
                 if (counted || rules.keyFrames()) {
-                    pair(VideoTracks.of(video, tracks), view, shots, config, segments, checkpoint);
+                    pair(VideoTracks.of(video, tracks), view, shots, config, segments, progress);
                 }
-                return commit(checkpoint.once(() -> kept(sources, checkpoint)), tracks, segments, checkpoint);
+                return commit(kept(sources, progress), tracks, segments);
             }
         });
-    }
-
-    /** Makes one set of tracks of those of each proposer. */
-    public interface Combination {
-        List<Track> of(List<List<Track>> proposed, MaskSpill spill, Checkpoint checkpoint);
     }
 
     /**
      * Makes one set of tracks of what proposers found, or finds what an earlier run made of the same ones.
      *
      * @param identity tells apart whatever combines them differently
+     * @param combination gets the tracks of each proposer
      */
     public MatchingResult combine(
             VideoInfo video,
@@ -118,7 +112,7 @@ public record VideoMatching(ArtifactStore store) {
             List<Integer> shots,
             MatchingConfig config,
             String identity,
-            Combination combination,
+            BiFunction<List<List<Track>>, MaskSpill, List<Track>> combination,
             StepProgress progress) {
         StepKey key = StepKey.of("combination", VERSION)
                 .input(identity)
@@ -127,47 +121,41 @@ public record VideoMatching(ArtifactStore store) {
         for (MatchingResult part : parts) {
             key = key.input(part.tracks()).input(part.chunks());
         }
-        MatchingResult all = stored(video, key.hex(), progress, checkpoint -> {
-            MaskSpill spill = MaskSpill.of(checkpoint);
-            List<List<Track>> proposed = checkpoint.loop(
-                    "sets of tracks read",
-                    parts,
-                    ArrayList::new,
-                    (read, part) -> read.add(VideoTracks.read(store, part.tracks(), spill, checkpoint)));
-            List<Track> tracks = checkpoint.once(() -> combination.of(proposed, spill, checkpoint));
-            SpilledJsonLines segments = checkpoint.once(() -> new SpilledJsonLines(checkpoint.spill()));
-            pair(VideoTracks.of(video, tracks), View.of(video, store), shots, config, segments, checkpoint);
-            List<ArtifactRef> kept = parts.stream()
-                    .flatMap(part -> Stream.of(part.chunks(), part.tracks(), part.segments()))
-                    .toList();
-            return commit(StoredJson.write(store, kept), tracks, segments, checkpoint);
+        MatchingResult all = stored(video, key.hex(), () -> {
+            try (MaskSpill spill = MaskSpill.beside(store, progress);
+                    JsonLines segments = new JsonLines(store)) {
+                List<List<Track>> proposed = new ArrayList<>();
+                List<ArtifactRef> kept = new ArrayList<>();
+                for (MatchingResult part : parts) {
+                    proposed.add(VideoTracks.read(store, part.tracks(), spill));
+                    kept.addAll(List.of(part.chunks(), part.tracks(), part.segments()));
+                }
+                List<Track> tracks = combination.apply(proposed, spill);
+                pair(VideoTracks.of(video, tracks), View.of(video, store), shots, config, segments, progress);
+                return commit(kept, tracks, segments);
+            }
         });
         double seconds =
                 parts.stream().mapToDouble(part -> part.stats().seconds()).sum();
         return all.with(all.stats().plus(StepStats.timed(STEP, seconds)));
     }
 
-    /** Lists what the tracks were made from, which is kept as long as they are. A long list is one of pages, and the garbage collection follows both. */
-    private ArtifactRef kept(Sources sources, Checkpoint checkpoint) {
-        Iterable<List<String>> batches =
-                Iterables.partition(Iterables.transform(sources.kept(), StepKey::hex), LOOKED_UP);
-        List<ArtifactRef> pages = checkpoint.loop("pages of chunks listed", batches, ArrayList::new, (all, keys) -> {
-            Map<String, ArtifactRef> links = store.links(keys);
-            all.add(StoredJson.write(
-                    store,
-                    keys.stream().map(links::get).filter(Objects::nonNull).toList()));
-        });
-        return pages.size() == 1 ? pages.get(0) : StoredJson.write(store, pages);
+    /** What the tracks were made from is kept as long as they are. */
+    private Iterable<ArtifactRef> kept(Sources sources, StepProgress progress) {
+        StepProgress listed = progress.tally("chunks listed");
+        return () -> Streams.stream(Iterables.partition(Iterables.transform(sources.kept(), StepKey::hex), LOOKED_UP))
+                .flatMap(keys -> {
+                    keys.forEach(key -> listed.finished(0));
+                    return keys.stream().map(store.links(keys)::get).filter(Objects::nonNull);
+                })
+                .iterator();
     }
 
-    private MatchingResult stored(
-            VideoInfo video, String key, StepProgress progress, Function<Checkpoint, Found> compute) {
+    private MatchingResult stored(VideoInfo video, String key, Supplier<Found> compute) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             Optional<Found> known = find(key);
+            Found found = known.orElseGet(() -> keep(key, compute.get()));
             int frames = video.view().frames();
-            boolean resumes = Checkpoint.isWorthwhile(video);
-            Found found = known.orElseGet(
-                    () -> Checkpoint.run(store, key, resumes, progress, compute.andThen(made -> keep(key, made))));
             int reused = known.isPresent() ? frames : 0;
             return new MatchingResult(
                     found.chunks(),
@@ -193,10 +181,9 @@ public record VideoMatching(ArtifactStore store) {
         });
     }
 
-    private Found commit(ArtifactRef kept, List<Track> tracks, SpilledJsonLines segments, Checkpoint checkpoint) {
-
+    private Found commit(Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments) {
         Counts counts = new Counts(VideoTracks.countMasks(tracks), tracks.size(), segments.count());
-        return new Found(kept, VideoTracks.write(store, tracks, checkpoint), segments.commit(store), counts);
+        return new Found(StoredJson.write(store, kept), JsonLines.store(store, tracks), segments.commit(), counts);
     }
 
     private Found keep(String key, Found made) {
@@ -210,9 +197,13 @@ public record VideoMatching(ArtifactStore store) {
             View view,
             List<Integer> shots,
             MatchingConfig config,
-            SpilledJsonLines out,
-            Checkpoint checkpoint) {
-        SegmentBuilder.build(all, view, shots.stream().map(view::start).toList(), config, out::write, checkpoint);
+            JsonLines out,
+            StepProgress progress) {
+        StepProgress written = progress.tally("segments written");
+        SegmentBuilder.build(all, view, shots.stream().map(view::start).toList(), config, segment -> {
+            out.write(segment);
+            written.finished(0);
+        });
     }
 
     private ChunkedRecords records(List<Chunk> chunks) {

@@ -18,26 +18,9 @@ public final class VideoMotion implements AutoCloseable {
     private final FlowInverter inverter = new FlowInverter();
     private Optional<FlowField> lastForward = Optional.empty();
 
-    /** The frame that {@link #at} was last asked for, and its answer. */
-    private int position = -1;
-
-    private CoarseFlow.@Nullable Motion present;
-
     /** @param records coarse flow of the video; null where none was estimated, so that nothing is known to move */
     public VideoMotion(@Nullable ChunkedRecords records) {
         this.records = records;
-    }
-
-    /** The motion of a frame, for records that were opened at frame 0. Frames are asked for in ascending order, and may be repeated or left out. */
-    CoarseFlow.Motion at(int frame) {
-        if (records != null && frame > position + 1) {
-            lastForward = CoarseFlow.decode(records.at(frame - 1)).flow().forward();
-        }
-        if (present == null || frame != position) {
-            present = next();
-            position = frame;
-        }
-        return present;
     }
 
     public CoarseFlow.Motion next() {

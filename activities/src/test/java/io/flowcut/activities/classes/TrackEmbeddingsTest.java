@@ -3,9 +3,6 @@ package io.flowcut.activities.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.Preemptions;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.StoredJson;
@@ -32,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -147,35 +143,15 @@ class TrackEmbeddingsTest {
     }
 
     @Test
-    void theViewsOfALongVideoAreChosenByOneWorkerAfterAnotherAndOnlyOnce() {
-        MemoryStore store = new MemoryStore();
-        VideoResult video = video(store, THREE, Checkpoint.WORTHWHILE);
-        batchesLeft = 1;
-
-        Preemptions.survive(1, progress -> new TrackEmbeddings(store, video, encoder, progress))
-                .compute(this::frames, done -> {});
-
-        assertThat(framesRead).containsExactly(0, 1, 500, 501, 900);
-        store.drop(video.tracks());
-        assertThat(new TrackEmbeddings(store, video, encoder, done -> {}).read())
-                .hasSize(3);
-    }
-
-    @Test
-    void theTracksOfALongVideoAreNamedByOneWorkerAfterAnother() {
+    void theTracksOfALongVideoAreNamedAfterTheirCluster() {
         Classifier centres = new Classifier(List.of(new Classifier.Prototype("cat", true, EMBEDDING)), 0, -1);
-        BiFunction<ArtifactStore, StepProgress, VideoResult> name =
-                (store, progress) -> new TrackNaming(store, PipelineConfig.DEFAULT, progress)
-                        .cluster(video(store, THREE, Checkpoint.WORTHWHILE), centres, StoredJson.write(store, centres));
         ArtifactStore store = new MemoryStore();
 
-        VideoResult resumed = Preemptions.surviveEach("tracks", progress -> name.apply(store, progress));
+        VideoResult named = new TrackNaming(store, PipelineConfig.DEFAULT, done -> {})
+                .cluster(video(store, THREE, 1000), centres, StoredJson.write(store, centres));
 
-        VideoResult undisturbed = name.apply(new MemoryStore(), done -> {});
-        assertThat(VideoTracks.read(store, resumed).tracks())
+        assertThat(VideoTracks.read(store, named).tracks())
                 .extracting(Track::className)
                 .containsExactly("cat", "cat", "cat");
-        assertThat(List.of(resumed.tracks(), resumed.segments()))
-                .containsExactly(undisturbed.tracks(), undisturbed.segments());
     }
 }

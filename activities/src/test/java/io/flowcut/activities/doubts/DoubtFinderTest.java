@@ -2,8 +2,6 @@ package io.flowcut.activities.doubts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
@@ -276,33 +274,5 @@ class DoubtFinderTest {
         assertThat(rest.frames()).containsExactly(new FrameRange(45, 60));
         assertThat(rest.severity()).isEqualTo(0.25);
         assertThat(Doubts.outside(doubted, List.of(new FrameRange(0, FRAMES)))).isEmpty();
-    }
-
-    @Test
-    void workersThatEachCheckOneTrackOfALongVideoHaveTheSameDoubts() {
-        video = new VideoInfo(
-                video.source(), video.digest(), Checkpoint.WORTHWHILE, WIDTH, HEIGHT, video.index(), List.of());
-        List<Track> tracks = List.of(WALKER, STONE, STONE);
-        Host host = new Host(store, null, null, view -> images);
-
-        List<Doubt> resumed = Preemptions.surviveEach(
-                "tracks",
-                progress -> new DoubtFinder(host, video, config, progress).find(JsonLines.store(store, tracks)));
-
-        assertThat(resumed).anyMatch(doubt -> doubt.warning().startsWith("in 2 of 3 tracks, the mask never moves"));
-        // In another order, the stored answer does not apply.
-        assertThat(resumed).isEqualTo(doubts(STONE, STONE, WALKER));
-    }
-
-    @Test
-    void theDoubtsAfterAChangeOfStoredTracksResumeToo() {
-        VideoInfo doubted = video.withDoubts(doubts(WALKER, STONE, STONE));
-        ArtifactRef before = JsonLines.store(store, List.of(WALKER, STONE, STONE));
-        ArtifactRef after = JsonLines.store(store, List.of(WALKER, STONE));
-
-        List<Doubt> resumed =
-                Preemptions.survive(1, progress -> Doubts.afterChange(doubted, before, after, store, progress));
-
-        assertThat(resumed).hasSize(1).isEqualTo(doubts(WALKER, STONE));
     }
 }

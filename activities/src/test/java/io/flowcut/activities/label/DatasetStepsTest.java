@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
@@ -29,10 +27,10 @@ import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.output.StoredPages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -197,37 +195,27 @@ class DatasetStepsTest {
     }
 
     @Test
-    void anAssemblyThatIsLostAfterEveryEntryGoesOnThereAndWritesTheSameBytes() {
+    void anAssemblyThatIsLostLeavesTheEarlierFilesAndItsRepetitionWritesTheSameBytes() throws IOException {
         VideoResult empty = result("empty", FRAMES, List.of());
         VideoResult inParts = result("long", 12_000, List.of(track(1, 3, 4), track(2, 6000, 6001), track(3, 11_999)));
         ArtifactRef outcomes = record(List.of(ok(0, "a"), outcome(1, empty), outcome(2, inParts), ok(3, "b")));
         DatasetResult undisturbed = assembleOnce(assembly(), outcomes, entries -> {});
-        StepProgress lostAtTheCheckpoint = new StepProgress() {
-            @Override
-            public void finished(int entries) {}
-
-            @Override
-            public void stored() {
+        byte[] earlier = Files.readAllBytes(out.resolve("annotations.json"));
+        StepProgress lost = entries -> {
+            if (entries == 10) {
                 throw new CancellationException();
             }
         };
 
-        long entries = undisturbed.videos() + undisturbed.tracks() + 2 * undisturbed.segments();
-        for (int loss = 0; loss < entries; loss++) {
-            assertThatThrownBy(() -> assembleOnce(assembly().retrying("task"), outcomes, lostAtTheCheckpoint))
-                    .isInstanceOf(CancellationException.class);
-        }
+        assertThatThrownBy(() -> assembleOnce(assembly(), outcomes, lost)).isInstanceOf(CancellationException.class);
 
-        assertThat(assembleOnce(assembly().retrying("task"), outcomes, lostAtTheCheckpoint))
-                .isEqualTo(undisturbed);
-        assertThat(assembleOnce(assembly().retrying("another"), outcomes, done -> {}))
-                .isEqualTo(undisturbed);
+        assertThat(out.resolve("annotations.json")).hasBinaryContent(earlier);
+        assertThat(assembleOnce(assembly(), outcomes, done -> {})).isEqualTo(undisturbed);
     }
 
-    /** It cuts tracks where it can, and has a checkpoint before each entry. */
+    /** It cuts tracks where it can. */
     private DatasetAssembly assembly() {
-        return new DatasetAssembly(
-                store, video -> new ComputedList<>(video.frames(), i -> "img " + i), new JsonAssembly.Sizes(1000, 0));
+        return new DatasetAssembly(store, video -> new ComputedList<>(video.frames(), i -> "img " + i), 1000);
     }
 
     private DatasetResult assembleOnce(DatasetAssembly assembly, ArtifactRef outcomes, StepProgress progress) {
@@ -311,38 +299,26 @@ class DatasetStepsTest {
     }
 
     @Test
-    void anExportGoesOnAtItsCheckpointUnlessTheTracksHaveChanged() {
-        int frames = Checkpoint.WORTHWHILE;
-        VideoResult video = result("a", frames, List.of(track(1, 3)));
+    void aCorrectionThatIsMadeAndUndoneBetweenAttemptsLeavesNoImageOfItsTracks() {
+        int frames = 200;
+        VideoResult found = result("a", frames, List.of(track(1, 3)));
+        VideoResult corrected = result("a", frames, List.of(track(1, 4)));
         MaskExport export = new MaskExport(store, info -> new ComputedList<>(frames, FrameSource::numbered));
-        // The first report is that of the one track.
-        StepProgress stopped = Preemptions.drainedAfter(1 + frames - 5, 1);
-        assertThatThrownBy(() -> export.process(video, OutputFolder.of(out), stopped))
-                .isInstanceOf(StepStoppedException.class);
+        StepProgress lost = written -> {
+            if (written == frames - 5) {
+                throw new CancellationException();
+            }
+        };
+        for (VideoResult video : List.of(found, corrected)) {
+            assertThatThrownBy(() -> export.process(video, OutputFolder.of(out), lost))
+                    .isInstanceOf(CancellationException.class);
+        }
 
-        FakeProgress second = new FakeProgress(2);
-        export.process(video, OutputFolder.of(out), second);
-        assertThat(second.reported).hasSize(5);
+        export.process(found, OutputFolder.of(out), new FakeProgress(3));
+
         assertThat(out.resolve("masks/a").toFile().list()).hasSize(frames);
         assertThat(PalettePng.read(out.resolve("masks/a/00003.png")).objects()).containsOnlyKeys(1);
-
-        export.process(result("a", frames, List.of(track(1, 4))), OutputFolder.of(out), new FakeProgress(5));
-        assertThat(PalettePng.read(out.resolve("masks/a/00004.png")).objects()).containsOnlyKeys(1);
-    }
-
-    @Test
-    void theResultOfAnAssemblyOutlivesALossWhileItsMasksAreChecked() {
-        DatasetResult plain = assemble(record(List.of(ok(0, "a"), failed(1, "b"))));
-        DatasetResult named = plain.with(
-                plain.outcomes(),
-                plain.digest(),
-                plain.stats(),
-                Optional.of(new ClassCounts("model", Map.of("cat", 2L), 1)));
-        Checkpoint.onceInTask(store, "labels", new FakeProgress(2), any -> named);
-
-        DatasetResult later = Checkpoint.onceInTask(store, "labels", new FakeProgress(3), any -> plain);
-
-        assertThat(later).isEqualTo(named);
+        assertThat(PalettePng.read(out.resolve("masks/a/00004.png")).objects()).isEmpty();
     }
 
     @Test
@@ -454,15 +430,16 @@ class DatasetStepsTest {
 
     @Test
     void aChangeOfAllOutcomesIsContinuedByAnotherWorker() {
-        ArtifactRef recorded = record(List.of(ok(0, "a"), failed(1, "b"), ok(2, "c")));
+        VideoResult any = result("a");
+        ArtifactRef recorded = record(IntStream.range(0, 2 * StoredPages.SIZE + 9)
+                .mapToObj(position -> position == 1 ? failed(1, "b") : outcome(position, any))
+                .toList());
         Function<VideoResult, Optional<VideoResult>> change =
                 video -> Optional.of(video.after(StepStats.timed("clusters", 1)));
         Outcomes outcomes = new Outcomes(store);
 
-        ArtifactRef resumed = Preemptions.survive(
-                1,
-                progress -> Checkpoint.run(
-                        store, "change", true, progress, checkpoint -> outcomes.replace(recorded, change, checkpoint)));
+        ArtifactRef resumed =
+                Preemptions.survive(StoredPages.SIZE + 5, progress -> outcomes.replace(recorded, change, progress));
 
         assertThat(resumed).isEqualTo(outcomes.replace(recorded, change)).isNotEqualTo(recorded);
     }

@@ -3,7 +3,6 @@ package io.flowcut.activities.label;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -18,7 +17,6 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
@@ -42,9 +40,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.apache.commons.lang3.function.Failable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,18 +69,6 @@ class PackedAssemblyTest {
         return new Track(id, 0.5, masks, new TrackClass("cell", 0.7), id - 1);
     }
 
-    private static Stream<Segment> segments(Track track) {
-        return IntStream.range(1, Math.min(5, track.masks().size()))
-                .mapToObj(t -> new Segment(
-                        List.of(t - 1, t),
-                        List.of(new Segment.SegmentObject(
-                                0.5,
-                                List.of(
-                                        track.masks().get(t - 1).mask(),
-                                        track.masks().get(t).mask()),
-                                "cell"))));
-    }
-
     private VideoResult video(String id, int frames, Track... tracks) {
         ArtifactRef none = JsonLines.store(store, List.of());
         VideoInfo info = new VideoInfo(
@@ -100,9 +83,7 @@ class PackedAssemblyTest {
                 info,
                 none,
                 JsonLines.store(store, List.of(tracks)),
-                JsonLines.store(
-                        store,
-                        Stream.of(tracks).flatMap(PackedAssemblyTest::segments).toList()),
+                none,
                 0,
                 tracks.length,
                 0,
@@ -111,10 +92,10 @@ class PackedAssemblyTest {
                 Optional.empty());
     }
 
-    private String write(PackedAssembly.Sizes sizes, StepProgress progress, VideoResult... videos) throws IOException {
+    private void write(PackedAssembly.Sizes sizes, StepProgress progress, VideoResult... videos) throws IOException {
         ArtifactRef outcomes = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), List.of()));
         CheckedTracks checked = new CheckedTracks(DiskFiles.FAST, out.toString(), store, outcomes);
-        return new PackedAssembly(
+        new PackedAssembly(
                         store, video -> new ComputedList<>(video.frames(), i -> "img " + i), checked, sizes, progress)
                 .write(
                         new LabelHeader("test", "flowcut", null, List.of("dust", "cell")),
@@ -227,24 +208,5 @@ class PackedAssemblyTest {
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageStartingWith(manifest + ": ")
                 .hasMessageContaining(cause);
-    }
-
-    @Test
-    void workersThatEachWriteOnePartGiveTheSameFiles(@TempDir Path other) throws IOException {
-        VideoResult[] videos = {
-            video("a", 7, track(1, 7), track(2, 2), track(3, 4)), video("b", 1), video("c", 4, track(1, 4))
-        };
-        PackedAssembly.Sizes oneBatch = new PackedAssembly.Sizes(3, 1000, 3);
-        String manifest = write(oneBatch, done -> {}, videos);
-        Path undisturbed = out;
-        out = other;
-
-        String resumed =
-                Preemptions.surviveEach("parts", progress -> Failable.call(() -> write(oneBatch, progress, videos)));
-
-        assertThat(resumed).isEqualTo(manifest);
-        assertThat(PackedFolder.of(out).parts())
-                .hasSize(6 + 4 + 8)
-                .allSatisfy(part -> assertThat(out.resolve(part)).hasSameBinaryContentAs(undisturbed.resolve(part)));
     }
 }

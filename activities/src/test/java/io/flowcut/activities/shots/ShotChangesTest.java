@@ -2,10 +2,8 @@ package io.flowcut.activities.shots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.Preemptions;
+import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.testing.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -28,7 +26,8 @@ class ShotChangesTest {
             read.add(t);
             return frame(lightness.applyAsInt(t));
         };
-        assertThat(ShotChanges.withoutFlow(frames, colours, Checkpoint.none())).containsExactly(shots);
+        assertThat(ShotChanges.withoutFlow(frames, colours, new FakeProgress(1)))
+                .containsExactly(shots);
         return read;
     }
 
@@ -45,22 +44,6 @@ class ShotChangesTest {
     void aShotBeginsWhereAnotherPictureDoesAndStays() {
         assertThat(shots(20, 21, 20, 20, 21, 70, 70, 71, 70, 70, 30, 30, 31)).containsExactly(0, 5, 10);
         assertThat(shots(20)).containsExactly(0);
-    }
-
-    @Test
-    void aSearchThatIsStoppedAgainAndAgainFindsTheSameCut() {
-        MemoryStore store = new MemoryStore();
-
-        List<Integer> shots = Preemptions.survive(
-                5,
-                progress -> Checkpoint.run(
-                        store,
-                        "shots",
-                        true,
-                        progress,
-                        checkpoint -> ShotChanges.withoutFlow(40, t -> frame(t < 15 ? 20 : 70), checkpoint)));
-
-        assertThat(shots).containsExactly(0, 15);
     }
 
     @Test

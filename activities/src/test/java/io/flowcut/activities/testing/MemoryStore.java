@@ -109,7 +109,7 @@ public final class MemoryStore extends ArtifactStore {
         }
 
         @Override
-        public void replaceFolder(Location from, Location to, Runnable moved) {
+        public void replaceFolder(Location from, Location to, Moves moves) {
             throw new UnsupportedOperationException();
         }
 

@@ -2,7 +2,6 @@ package io.flowcut.activities.track;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -28,7 +27,7 @@ class CrossCheckTest {
     }
 
     private static List<Track> check(Track moving, Track... instances) {
-        return new CrossCheck(List.of(instances), MaskSpill.temporary(), Checkpoint.none()).process(List.of(moving));
+        return new CrossCheck(List.of(instances), MaskSpill.temporary(), () -> {}).process(List.of(moving));
     }
 
     @Test

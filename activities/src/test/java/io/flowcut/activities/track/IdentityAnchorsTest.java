@@ -3,19 +3,15 @@ package io.flowcut.activities.track;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.video.Box;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -50,14 +46,8 @@ class IdentityAnchorsTest {
                 new TrackClass(name, null));
     }
 
-    /** Workers that are drained again and again must give the same. */
     private List<Track> anchored(List<Track> given, List<Track> found, boolean identified) {
-        Function<Checkpoint, List<Track>> step = checkpoint -> new IdentityAnchors(given, found, id -> identified)
-                .process(checkpoint.resource(new MaskSpill(folder, () -> {})), checkpoint);
-        MemoryStore store = new MemoryStore();
-        List<Track> resumed = Preemptions.survive(1, progress -> Checkpoint.run(store, "key", true, progress, step));
-        assertThat(resumed).isEqualTo(step.apply(Checkpoint.none()));
-        return resumed;
+        return new IdentityAnchors(given, found, id -> identified).process(new MaskSpill(folder, () -> {}), () -> {});
     }
 
     private static List<Integer> lefts(Track track) {

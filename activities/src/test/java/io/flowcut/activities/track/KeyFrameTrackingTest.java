@@ -2,7 +2,6 @@ package io.flowcut.activities.track;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowPair;
@@ -42,7 +41,7 @@ class KeyFrameTrackingTest {
                             : Optional.empty(),
                     motion);
         }
-        return tracking.finish(t -> motion, Checkpoint.none());
+        return tracking.finish(() -> motion);
     }
 
     private static void assertFollows(Track track, IntFunction<Rle> truth) {
@@ -182,6 +181,6 @@ class KeyFrameTrackingTest {
         tracking.add(Optional.empty(), motion);
         tracking.add(Optional.empty(), motion);
 
-        assertThat(tracking.finish(t -> motion, Checkpoint.none())).isEmpty();
+        assertThat(tracking.finish(() -> motion)).isEmpty();
     }
 }

@@ -42,9 +42,9 @@ class SegmentBuilderTest {
 
     @Test
     void keepsOnlyThePairsOfEachObjectThatMatch() {
-        SegmentBuilder builder = new SegmentBuilder(new MatchingConfig(1, 0.5, 40, 1, 0, 0));
-        builder.add(Scene.frame(0, Scene.box(0, 0), Scene.box(60, 40)), segments::add);
-        builder.add(Scene.frame(1, Scene.box(61, 40), Scene.box(0, 60), Scene.box(1, 1)), segments::add);
+        SegmentBuilder builder = new SegmentBuilder(new MatchingConfig(1, 0.5, 40, 1, 0, 0), segments::add);
+        builder.add(Scene.frame(0, Scene.box(0, 0), Scene.box(60, 40)));
+        builder.add(Scene.frame(1, Scene.box(61, 40), Scene.box(0, 60), Scene.box(1, 1)));
         assertThat(segments).hasSize(1);
         assertThat(segments.get(0).objects())
                 .extracting(Segment.SegmentObject::masks)
@@ -54,16 +54,16 @@ class SegmentBuilderTest {
 
     @Test
     void refusesAHoleInTheVideo() {
-        SegmentBuilder builder = new SegmentBuilder(MatchingConfig.DEFAULT);
-        builder.add(Scene.frame(0), segments::add);
+        SegmentBuilder builder = new SegmentBuilder(MatchingConfig.DEFAULT, segments::add);
+        builder.add(Scene.frame(0));
         FrameObjects later = Scene.frame(2);
-        assertThatThrownBy(() -> builder.add(later, segments::add)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> builder.add(later)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private void run(MatchingConfig config, int step, int frames) {
-        SegmentBuilder builder = new SegmentBuilder(config);
+        SegmentBuilder builder = new SegmentBuilder(config, segments::add);
         for (int t = 0; t < frames; t++) {
-            builder.add(Scene.frame(t, Scene.box(step * t, 20)), segments::add);
+            builder.add(Scene.frame(t, Scene.box(step * t, 20)));
         }
     }
 }

@@ -2,7 +2,6 @@ package io.flowcut.activities.track;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -29,7 +28,7 @@ class TrackCombinationTest {
     }
 
     private static List<Track> combine(TrackCombination.Masks preferred, List<Track> strong, Track... weak) {
-        return new TrackCombination(strong, List.of(weak), preferred).process(MaskSpill.temporary(), Checkpoint.none());
+        return new TrackCombination(strong, List.of(weak), preferred).process(MaskSpill.temporary(), () -> {});
     }
 
     @Test

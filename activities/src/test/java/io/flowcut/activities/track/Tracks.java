@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
@@ -18,7 +17,7 @@ public final class Tracks {
         KeyFrameTracking tracking = new KeyFrameTracking(MatchingConfig.DEFAULT, counting, count, spill);
         VideoMotion still = new VideoMotion(null);
         frames.forEach(frame -> tracking.add(Optional.of(frame), still.next()));
-        List<Track> tracks = tracking.finish(still::at, Checkpoint.none());
-        return counting.findsDivisions() ? Divisions.process(tracks, counting, spill, Checkpoint.none()) : tracks;
+        List<Track> tracks = tracking.finish(still::next);
+        return counting.findsDivisions() ? Divisions.process(tracks, counting, spill, () -> {}) : tracks;
     }
 }

@@ -105,7 +105,7 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
         Path folder = frames.resolve(id);
         SortedMap<Integer, List<TrackMask>> objects = new TreeMap<>();
         try (JsonLines segments = new JsonLines(storage.artifacts())) {
-            SegmentBuilder builder = new SegmentBuilder(matching);
+            SegmentBuilder builder = new SegmentBuilder(matching, segments::write);
             for (int t = 0; t < options.frames(); t++) {
                 DemoClip.Frame frame = renderer.apply(t);
                 OutputFolder.of(folder).write(FrameSource.numbered(t) + ".png", frame.png());
@@ -116,7 +116,7 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
                     masks.add(new TrackMask(t, object.getValue(), 1));
                     inFrame.add(new FrameObject(object.getValue(), 1));
                 }
-                builder.add(new FrameObjects(t, truth.width(), truth.height(), inFrame), segments::write);
+                builder.add(new FrameObjects(t, truth.width(), truth.height(), inFrame));
             }
             List<Track> tracks = new ArrayList<>();
             objects.forEach((label, masks) -> tracks.add(new Track(label, 1, masks)));

@@ -8,41 +8,39 @@ import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterables;
 import com.google.common.io.Resources;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.SpillFile;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 
 /**
  * Writes one page that holds everything it shows: images as data URIs, masks as run lengths, style and script inline.
  * It is written frame by frame, so memory does not grow with the run; the number of images is bounded, evenly spread
- * over the videos and their frames. Another attempt goes on with the next track of the video that was in work.
+ * over the videos and their frames.
  *
  * @param opener opens the frames of a video
  * @param checked says what people corrected in a video
@@ -56,11 +54,16 @@ public record HtmlReport(
     /** Videos with images at most. */
     static final int MAX_VIDEOS = 300;
 
+    /** No further video is shown after so many masks, since all masks of a shown video are read. */
+    static final int MAX_MASKS = 2_000_000;
+
     /** Frames of the image sheet, as far as there are no more videos. */
     private static final int SHEET = 12;
 
     /** Videos in the table at most. */
     static final int MAX_LISTED = 1000;
+
+    private static final int HISTOGRAM_BINS = 20;
 
     /** Longer side of an image on the page, in pixels. */
     public static final int SIDE = 640;
@@ -77,99 +80,31 @@ public record HtmlReport(
      */
     public Path write(Path out, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
         Path page = out.resolve(OutputNames.REPORT);
-        // The sections wait beside the page, since an import or a review may have no scratch folder.
-        return Checkpoint.withinTask(store, "report " + summary.digests(), out, progress, checkpoint -> {
-            Sections sections = writeSections(summary, videos, new EarlierImages(page, summary), store, checkpoint);
-            writePage(out, summary, sections, checkpoint.spill());
-            return page;
-        });
-    }
-
-    /** The videos of the page so far. */
-    private static final class Sections {
-        /** The records of the spill file that hold their JSON. */
-        private final List<Long> records = new ArrayList<>();
-
-        private final ContactSheet sheet = new ContactSheet();
-        private final int[] histogram = new int[VideoExcerpt.HISTOGRAM_BINS];
-        private int videos;
-        private boolean unlisted;
-    }
-
-    private Sections writeSections(
-            RunSummary summary,
-            Iterable<VideoResult> videos,
-            EarlierImages earlier,
-            ArtifactStore store,
-            Checkpoint checkpoint) {
-        int shown = Math.min(MAX_VIDEOS, summary.counts().videos());
-        MaskSpill spill = MaskSpill.of(checkpoint);
-        Iterable<VideoResult> first = Outcomes.prefetched(
-                store,
-                Iterables.limit(videos, shown),
-                video -> List.of(video.info().index(), video.tracks()));
-        return checkpoint.loop("videos in the report", first, Sections::new, (sections, video) -> {
-            VideoInfo info = video.info();
-            VideoExcerpt.Layout layout = layout(info.labelled(), sections.videos, shown);
-            VideoExcerpt excerpt = VideoExcerpt.read(store, video, layout, spill, checkpoint);
-            OutputStream records = checkpoint.spill().appending(sections.records::add);
-            try (JsonGenerator out = JSON.createGenerator(new OutputStreamWriter(records, StandardCharsets.UTF_8));
-                    FrameSource opened = opener.apply(info)) {
-                out.writeRaw(sections.videos++ == 0 ? "" : ",");
-                SheetFrames frames = new SheetFrames(
-                        opened, sections.sheet, video.videoId(), excerpt.sheetTracks(), layout.onSheet());
-                new VideoSection(video, excerpt.listed(), checked.apply(info), View.of(info, store), SIDE)
-                        .write(
-                                out,
-                                frames,
-                                layout.images(),
-                                earlier.of(video.videoId()),
-                                excerpt.timelines(),
-                                excerpt.overview(FrameClock.of(info, store)));
-                frames.finish();
-            } catch (IOException e) {
-                throw FlowCutException.storage(OutputNames.REPORT, "cannot be written: " + e.getMessage(), e);
-            }
-            Arrays.setAll(sections.histogram, bin -> sections.histogram[bin] + excerpt.histogram()[bin]);
-            sections.unlisted |= !excerpt.listsAll();
-        });
-    }
-
-    /** For the video with a number among so many that are shown. */
-    private static VideoExcerpt.Layout layout(LabelledFrames labelled, int number, int shown) {
-        int images = Math.min(MAX_IMAGES_A_VIDEO, Math.max(4, MAX_IMAGES / shown));
-        int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
-        return new VideoExcerpt.Layout(
-                VideoSection.spread(labelled, images), SheetFrames.spread(labelled, onSheet), shown);
-    }
-
-    private static void writePage(Path out, RunSummary summary, Sections sections, SpillFile spill) {
-        DiskFiles.FAST.write(Location.of(out.resolve(OutputNames.REPORT)), file -> {
+        DiskFiles.FAST.write(Location.of(page), file -> {
             String[] around = resource("report.html")
                     .replace("@@CSS@@", resource("player.css") + resource("report.css"))
                     .replace("@@SCRIPT@@", script("dom masks names zoom timeline player overview doubts report"))
                     .split("@@DATA@@", 2);
             Writer writer = new OutputStreamWriter(file, StandardCharsets.UTF_8);
             try (JsonGenerator json = JSON.createGenerator(writer.append(around[0]))) {
-                json.writeStartObject();
-                writeSummary(json, out, summary);
-                json.writeArrayFieldStart("videos");
-                json.flush();
-                for (long record : sections.records) {
-                    file.write(spill.read(record));
-                }
-                json.writeEndArray();
-                json.writeObjectField("histogram", sections.histogram);
-                json.writeObjectField("warnings", summary.otherWarnings());
-                json.writeObjectField("notes", notes(summary.counts().videos(), sections.videos, sections.unlisted));
-                json.writeEndObject();
+                ContactSheet sheet = writeData(json, out, summary, videos, store);
                 json.writeRaw(around[1]);
-                OutputFolder.of(out).write(OutputNames.PREVIEW, sections.sheet.png());
+                OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
             }
         });
+        return page;
     }
 
-    private static void writeSummary(JsonGenerator out, Path folder, RunSummary summary) throws IOException {
+    /** Returns some of the frames with their labels. */
+    private ContactSheet writeData(
+            JsonGenerator out, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
+            throws IOException {
+        ContactSheet sheet = new ContactSheet();
+        int shown = countShown(videos);
+        int imagesOfVideo = shown == 0 ? 0 : Math.min(MAX_IMAGES_A_VIDEO, Math.max(4, MAX_IMAGES / shown));
+        int[] histogram = new int[HISTOGRAM_BINS];
+        EarlierImages earlier = new EarlierImages(folder.resolve(OutputNames.REPORT), summary);
+        out.writeStartObject();
         out.writeObjectField("summary", summary.listing(MAX_LISTED));
         if (summary.estimate() != null) {
             out.writeStringField("estimate", summary.estimate().text());
@@ -178,6 +113,51 @@ public record HtmlReport(
         if (DatasetFinder.isLabels(folder)) {
             out.writeStringField("folder", folder.toAbsolutePath().normalize().toString());
         }
+        out.writeArrayFieldStart("videos");
+        int number = 0;
+        boolean unlisted = false;
+        Iterable<VideoResult> first = Outcomes.prefetched(
+                store,
+                Iterables.limit(videos, shown),
+                video -> List.of(video.info().index(), video.tracks()));
+        for (VideoResult video : first) {
+            try (MaskSpill spill = MaskSpill.beside(store, progress)) {
+                VideoTracks tracks = VideoTracks.read(store, video, spill);
+                tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
+
+                VideoInfo info = video.info();
+                List<Integer> images = VideoSection.spread(info.labelled(), imagesOfVideo);
+                List<Track> listed = VideoSection.listed(tracks.tracks(), images);
+                unlisted |= listed.size() < tracks.tracks().size();
+                Overview overview =
+                        Overview.of(tracks.tracks(), listed, info.labelled(), FrameClock.of(info, store), shown);
+                try (FrameSource opened = opener.apply(info)) {
+                    int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
+                    SheetFrames frames = new SheetFrames(opened, sheet, tracks, info.labelled(), onSheet);
+                    new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
+                            .write(out, frames, images, earlier.of(tracks.videoId()), overview);
+                    frames.finish();
+                }
+            }
+            number++;
+        }
+        out.writeEndArray();
+        out.writeObjectField("histogram", histogram);
+        out.writeObjectField("warnings", summary.otherWarnings());
+        out.writeObjectField("notes", notes(summary.counts().videos(), shown, unlisted));
+        out.writeEndObject();
+        return sheet;
+    }
+
+    private static int countShown(Iterable<VideoResult> videos) {
+        int shown = 0;
+        long masks = 0;
+        for (Iterator<VideoResult> rest = videos.iterator();
+                shown < MAX_VIDEOS && masks < MAX_MASKS && rest.hasNext();
+                shown++) {
+            masks += rest.next().maskCount();
+        }
+        return shown;
     }
 
     private static List<String> notes(int videos, int shown, boolean unlisted) {
@@ -190,10 +170,14 @@ public record HtmlReport(
             notes.add("the first " + MAX_LISTED + " of " + videos + " videos are listed; run.json lists all");
         }
         if (unlisted) {
-            notes.add("the first " + VideoExcerpt.MOST_TRACKS
+            notes.add("the first " + VideoSection.MOST_TRACKS
                     + " tracks of a video are listed, and those in its images; the labels have all");
         }
         return notes;
+    }
+
+    private static void count(int[] histogram, double score) {
+        histogram[Math.min(histogram.length - 1, (int) (score * histogram.length))]++;
     }
 
     /** Modules as one, each after those that it imports. */

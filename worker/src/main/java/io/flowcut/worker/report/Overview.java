@@ -35,39 +35,19 @@ record Overview(List<TrackPath> paths, int step, List<Count> counts, boolean tim
     /** The objects in some labelled frames, of which the first is named. */
     record Count(int frame, float seconds, int least, float mean, int most) {}
 
-    /** Takes the tracks of a video one at a time. */
-    static final class Builder {
-        private final LabelledFrames labelled;
-        private final int points;
-        private final int step;
-        private final int[] objects;
-        private final List<TrackPath> paths = new ArrayList<>();
-
-        /**
-         * @param masks of all tracks that will be drawn
-         * @param videos how many share the page
-         */
-        Builder(LabelledFrames labelled, long masks, int videos) {
-            this.labelled = labelled;
-            points = Math.min(POINTS, POINTS_OF_PAGE / videos);
-            step = (int) Math.max(1, (masks + points - 1) / points);
-            objects = new int[labelled.count()];
-        }
-
-        /** @param drawn whether it gets a path; it is counted either way */
-        void add(Track track, boolean drawn) {
-            if (drawn) {
-                paths.add(path(track, labelled, step));
-            }
-            track.masks().stream()
-                    .filter(mask -> mask.mask().area() > 0 && labelled.contains(mask.frame()))
-                    .forEach(mask -> objects[labelled.before(mask.frame())]++);
-        }
-
-        Overview build(FrameClock clock) {
-            return new Overview(
-                    paths, step, counts(objects, labelled, clock, Math.min(400, points / 4)), clock.isKnown());
-        }
+    /**
+     * @param drawn the tracks that get a path; all are counted
+     * @param videos how many share the page
+     */
+    static Overview of(List<Track> all, List<Track> drawn, LabelledFrames labelled, FrameClock clock, int videos) {
+        int points = Math.min(POINTS, POINTS_OF_PAGE / videos);
+        long masks = drawn.stream().mapToLong(track -> track.masks().size()).sum();
+        int step = (int) Math.max(1, (masks + points - 1) / points);
+        return new Overview(
+                drawn.stream().map(track -> path(track, labelled, step)).toList(),
+                step,
+                counts(all, labelled, clock, Math.min(400, points / 4)),
+                clock.isKnown());
     }
 
     private static TrackPath path(Track track, LabelledFrames labelled, int step) {
@@ -92,7 +72,12 @@ record Overview(List<TrackPath> paths, int step, List<Count> counts, boolean tim
                 pieces.stream().map(piece -> piece.build().toArray()).toList());
     }
 
-    private static List<Count> counts(int[] objects, LabelledFrames labelled, FrameClock clock, int most) {
+    private static List<Count> counts(List<Track> tracks, LabelledFrames labelled, FrameClock clock, int most) {
+        int[] objects = new int[labelled.count()];
+        tracks.stream()
+                .flatMap(track -> track.masks().stream())
+                .filter(mask -> mask.mask().area() > 0 && labelled.contains(mask.frame()))
+                .forEach(mask -> objects[labelled.before(mask.frame())]++);
         int step = (objects.length + most - 1) / most;
         List<Count> counts = new ArrayList<>();
         for (int from = 0; from < objects.length; from += step) {

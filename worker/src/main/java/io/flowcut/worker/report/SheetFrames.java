@@ -1,19 +1,18 @@
 package io.flowcut.worker.report;
 
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.MaskOverlay;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -29,20 +28,17 @@ final class SheetFrames implements FrameSource {
 
     /**
      * @param frames stay open when this is closed
-     * @param added the frames for the sheet, ascending
+     * @param most so many frames are added, spread evenly over the video
      */
-    SheetFrames(FrameSource frames, ContactSheet sheet, String videoId, List<Track> tracks, List<Integer> added) {
+    SheetFrames(FrameSource frames, ContactSheet sheet, VideoTracks tracks, LabelledFrames labelled, int most) {
         this.frames = frames;
         this.sheet = sheet;
-        this.videoId = videoId;
-        masks = new MasksByFrame<>(tracks, Track::masks);
-        waiting.addAll(added);
-    }
-
-    /** At most so many frames, each in the middle of an equal part of a video. */
-    static List<Integer> spread(LabelledFrames labelled, int most) {
+        videoId = tracks.videoId();
+        masks = new MasksByFrame<>(tracks.tracks(), Track::masks);
         int count = Math.min(labelled.count(), most);
-        return new ComputedList<>(count, i -> labelled.frame((int) ((2L * i + 1) * labelled.count() / (2 * count))));
+        for (int i = 0; i < count; i++) {
+            waiting.add(labelled.frame((int) ((2L * i + 1) * labelled.count() / (2 * count))));
+        }
     }
 
     @Override

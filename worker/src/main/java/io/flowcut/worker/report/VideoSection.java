@@ -10,6 +10,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.View;
@@ -35,6 +36,12 @@ import org.jspecify.annotations.Nullable;
 public final class VideoSection {
     /** Images that are packed while the next one is read: nothing else is at work when the page is written. */
     private static final int AHEAD = 3;
+
+    /** Tracks that a report lists, the first ones, besides those in its images. */
+    static final int MOST_TRACKS = 2000;
+
+    /** Steps of time in which a report says where a track is seen; its timeline has no more pixels. */
+    private static final int MOST_STEPS = 4000;
 
     private final VideoResult video;
     private final List<Track> tracks;
@@ -78,17 +85,21 @@ public final class VideoSection {
         return new ComputedList<>(count, i -> labelled.frame((int) ((long) i * labelled.count() / count)));
     }
 
+    /** The tracks that a report with these frames lists. */
+    static List<Track> listed(List<Track> tracks, List<Integer> shown) {
+        MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
+        BitSet listed = new BitSet();
+        listed.set(0, Math.min(MOST_TRACKS, tracks.size()));
+        shown.forEach(frame -> masks.at(frame).forEach(seen -> listed.set(seen.index())));
+        return listed.stream().mapToObj(tracks::get).toList();
+    }
+
     /** Writes an object with the facts and some frames, of which some images are known already. */
     void write(
-            JsonGenerator out,
-            FrameSource frames,
-            List<Integer> images,
-            Map<Integer, String> known,
-            List<TrackTimeline> timelines,
-            Overview overview)
+            JsonGenerator out, FrameSource frames, List<Integer> images, Map<Integer, String> known, Overview overview)
             throws IOException {
         out.writeStartObject();
-        writeFacts(out, timelines);
+        writeFacts(out, (video.info().frames() + MOST_STEPS - 1) / MOST_STEPS, Set.copyOf(images));
         out.writeObjectField("overview", overview);
         out.writeArrayFieldStart("frames");
         Deque<CompletableFuture<String>> ahead = new ArrayDeque<>();
@@ -110,10 +121,11 @@ public final class VideoSection {
 
     /** Writes the fields that describe the video and its tracks. */
     public void writeFacts(JsonGenerator out) throws IOException {
-        writeFacts(out, ComputedList.of(tracks, track -> TrackTimeline.of(track, 1, Set.of())));
+        writeFacts(out, 1, Set.of());
     }
 
-    private void writeFacts(JsonGenerator out, List<TrackTimeline> timelines) throws IOException {
+    /** Of the frames of a track, it lists the first in each step of so many, and those that are shown. */
+    private void writeFacts(JsonGenerator out, int step, Set<Integer> shown) throws IOException {
         VideoInfo info = video.info();
         out.writeStringField("id", info.source().videoId());
         out.writeNumberField("width", size.width());
@@ -124,13 +136,13 @@ public final class VideoSection {
         out.writeObjectField("footage", info.footage());
         out.writeObjectField("shots", video.shots());
         out.writeArrayFieldStart("tracks");
-        for (int i = 0; i < tracks.size(); i++) {
-            writeTrack(out, tracks.get(i), timelines.get(i));
+        for (Track track : tracks) {
+            writeTrack(out, track, step, shown);
         }
         out.writeEndArray();
     }
 
-    private void writeTrack(JsonGenerator out, Track track, TrackTimeline timeline) throws IOException {
+    private void writeTrack(JsonGenerator out, Track track, int step, Set<Integer> shown) throws IOException {
         out.writeStartObject();
         out.writeNumberField("id", track.id());
         out.writeNumberField("score", rounded(track.score()));
@@ -140,7 +152,20 @@ public final class VideoSection {
         if (track.named() != null) {
             out.writeObjectField("named", track.named());
         }
-        timeline.writeFields(out);
+        out.writeNumberField("frames", track.masks().size());
+        out.writeArrayFieldStart("seen");
+        int listed = -1;
+        for (TrackMask mask : track.masks()) {
+            if (mask.frame() / step == listed && !shown.contains(mask.frame())) {
+                continue;
+            }
+            listed = mask.frame() / step;
+            out.writeStartArray();
+            out.writeNumber(mask.frame());
+            out.writeNumber(rounded(mask.score()));
+            out.writeEndArray();
+        }
+        out.writeEndArray();
         out.writeEndObject();
     }
 

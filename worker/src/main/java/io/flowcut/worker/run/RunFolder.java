@@ -1,6 +1,5 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -31,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -129,7 +129,28 @@ final class RunFolder implements AutoCloseable {
         return new Staging(storage, progress);
     }
 
-    private record Hashed(Map<String, String> byFile, String together) {}
+    /** Counts the files that are published, and keeps the cursor at which a later attempt goes on. */
+    private record Moves(StepProgress progress, StepProgress counted) implements FileSystem.Moves {
+        Moves(StepProgress progress) {
+            this(progress, progress.tally("files moved"));
+        }
+
+        @Override
+        public void moved() {
+            progress.stored();
+            counted.finished(0);
+        }
+
+        @Override
+        public void finishedUpTo(String source) {
+            progress.storedUpTo(source);
+        }
+
+        @Override
+        public Optional<String> finished() {
+            return progress.cursor();
+        }
+    }
 
     /** Outputs that are not at their place yet; closing it removes those that were not published. */
     final class Staging implements AutoCloseable {
@@ -238,8 +259,8 @@ final class RunFolder implements AutoCloseable {
             if (isStaged(OutputNames.ANNOTATIONS)) {
                 checkRoomForSummary();
                 files.delete(root.resolve(OutputNames.SUMMARY));
-                Runnable moved = countingMoves();
-                masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder), moved));
+                Moves moves = new Moves(progress);
+                masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder), moves));
                 if (isStaged(OutputNames.SEGMENTS)) {
                     files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
                 }
@@ -247,19 +268,10 @@ final class RunFolder implements AutoCloseable {
                 files.move(place.resolve(OutputNames.ANNOTATIONS), root.resolve(OutputNames.ANNOTATIONS));
             } else if (isStaged(OutputNames.PACKED)) {
                 checkRoomForSummary();
-                packed.publish(new PackedFolder(files, place), countingMoves());
+                packed.publish(new PackedFolder(files, place), new Moves(progress)::moved);
             }
             verify(result);
             kept = false;
-        }
-
-        /** No later attempt moves a file again. */
-        private Runnable countingMoves() {
-            StepProgress moved = progress.tally("files moved");
-            return () -> {
-                progress.stored();
-                moved.finished(0);
-            };
         }
 
         /** The report and run.json are written after the labels have moved, when it is too late to keep the earlier output. */
@@ -293,7 +305,7 @@ final class RunFolder implements AutoCloseable {
                 packed.requireParts(packed.manifest());
                 return;
             }
-            WrittenMasks written = new WrittenMasks(files, root, storage.artifacts(), progress);
+            WrittenMasks written = new WrittenMasks(files, root, progress);
             for (VideoResult video : new Outcomes(storage.artifacts()).labelled(result.outcomes())) {
                 int masks = written.count(video.info());
                 int frames = video.info().labelled().count();
@@ -321,16 +333,6 @@ final class RunFolder implements AutoCloseable {
                 LABEL_FILES.forEach(file -> digests.put(file, digest));
                 return digest;
             }
-            Sha256 state = new Sha256();
-            LABEL_FILES.forEach(file -> files.stat(root.resolve(file)).ifPresent(state::state));
-            Hashed hashed = Checkpoint.onceInTask(
-                    storage.artifacts(), "digests of " + state.hex(), progress, unused -> hashJson());
-            digests.putAll(hashed.byFile());
-            return hashed.together();
-        }
-
-        private Hashed hashJson() {
-            Map<String, String> byFile = new HashMap<>();
             MessageDigest together = Sha256.begin();
             for (String file : LABEL_FILES) {
                 Location published = root.resolve(file);
@@ -338,12 +340,12 @@ final class RunFolder implements AutoCloseable {
                         files.open(published).orElseThrow(() -> FlowCutException.storage(published, "missing", null))) {
                     LongConsumer hashed = progress.countingBytes("of " + file + " hashed", 0);
                     Sha256 own = new Sha256().stream(new DigestInputStream(in, together), hashed);
-                    byFile.put(file, own.hex());
+                    digests.put(file, own.hex());
                 } catch (IOException e) {
                     throw FlowCutException.storage(published, "cannot be read: " + e.getMessage(), e);
                 }
             }
-            return new Hashed(byFile, Sha256.finish(together));
+            return Sha256.finish(together);
         }
 
         @Override

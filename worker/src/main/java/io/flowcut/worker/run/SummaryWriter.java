@@ -105,8 +105,7 @@ final class SummaryWriter {
     LabelJob.Labelled write(DatasetResult result, Instant started, Instant ended) {
         RunSummary summary = build(result, started, ended);
         ArtifactStore store = storage.artifacts();
-        CheckedTracks checked =
-                new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes(), outputs.progress());
+        CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
         StepProgress images = outputs.progress().tally("images in the report");
         Function<VideoInfo, FrameSource> frames =
                 video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images);

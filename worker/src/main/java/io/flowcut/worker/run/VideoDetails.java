@@ -1,8 +1,5 @@
 package io.flowcut.worker.run;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Streams;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Deflated;
@@ -14,17 +11,13 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What run.json says of each video beyond its outcome. That may take a request for each, so it is collected in one pass that resumes. */
+/** What run.json says of each video beyond its outcome. That may take a request for each, so it is collected in one pass. */
 final class VideoDetails {
     /** By the ids of the videos that have any. They are deflated, since each of 100,000 videos may have a region. */
     private final Map<String, byte[]> ignored = new HashMap<>();
@@ -39,16 +32,13 @@ final class VideoDetails {
             ArtifactStore store,
             StepProgress progress) {
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(outcomes);
-        IntFunction<Stream<VideoResult>> after = done -> Streams.stream(
-                Outcomes.prefetched(store, Iterables.skip(labelled, done), video -> Coverage.reads(video.info()))
-                        .iterator());
-        BiConsumer<VideoDetails, VideoResult> add = (all, video) -> all.add(
-                video.videoId(), Coverage.of(video.info(), store).ignored(), completeFrames.apply(video.info()));
-        return Checkpoint.onceInTask(
-                store,
-                "details of " + outcomes.sha256(),
-                progress,
-                checkpoint -> checkpoint.loopFrom("videos described", after, VideoDetails::new, add));
+        StepProgress described = progress.tally("videos described");
+        VideoDetails all = new VideoDetails();
+        for (VideoResult video : Outcomes.prefetched(store, labelled, one -> Coverage.reads(one.info()))) {
+            all.add(video.videoId(), Coverage.of(video.info(), store).ignored(), completeFrames.apply(video.info()));
+            described.finished(0);
+        }
+        return all;
     }
 
     private void add(String id, @Nullable Rle pixels, List<FrameRange> frames) {
@@ -56,7 +46,7 @@ final class VideoDetails {
             ignored.put(id, Deflated.encode(Deflated.FAST, out -> out.write(Json.bytes(pixels))));
         }
         if (!frames.isEmpty()) {
-            complete.put(id, new ArrayList<>(frames));
+            complete.put(id, frames);
         }
     }
 

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.Preemptions;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
@@ -14,7 +11,6 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -39,9 +35,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,8 +107,7 @@ class HtmlReportTest {
                 StoredJson.write(store, index),
                 List.of());
         ArtifactRef ref = JsonLines.store(store, tracks.tracks());
-        return new VideoResult(
-                info, any, ref, any, frames, all.size(), 0, List.of(), List.of(0, frames / 2), Optional.empty());
+        return new VideoResult(info, any, ref, any, frames, 1, 0, List.of(), List.of(0, frames / 2), Optional.empty());
     }
 
     private static RunSummary summary(String name, List<VideoResult> videos) {
@@ -227,9 +222,7 @@ class HtmlReportTest {
         Rle square = square(0);
         List<TrackMask> always = new ComputedList<>(200_000, t -> new TrackMask(t, square, 0.8));
         List<Track> tracks = List.of(new Track(1, 0.8, always), track(2, IntStream.of(7)));
-        Overview.Builder builder = new Overview.Builder(LabelledFrames.all(200_000), 200_001, 20);
-        tracks.forEach(track -> builder.add(track, true));
-        Overview overview = builder.build(FrameClock.USUAL);
+        Overview overview = Overview.of(tracks, tracks, LabelledFrames.all(200_000), FrameClock.USUAL, 20);
         assertThat(JSON.writeValueAsString(overview).length()).isLessThan(80_000);
         assertThat(overview.counts().get(0).most()).isEqualTo(2);
         assertThat(overview.paths().get(0).pieces()).hasSize(1);
@@ -273,37 +266,22 @@ class HtmlReportTest {
                 .mapToObj(i -> new Track(i + 1, 0.5, List.of(new TrackMask(i, mask, 0.5))))
                 .toList();
 
-        VideoExcerpt excerpt = VideoExcerpt.read(
-                store,
-                video("many", 3000, tracks),
-                new VideoExcerpt.Layout(List.of(5, 2500), List.of(2700), 40),
-                MaskSpill.temporary(),
-                Checkpoint.none());
-
-        assertThat(excerpt.sheetTracks()).extracting(Track::id).containsExactly(2701);
-        assertThat(excerpt.overview(FrameClock.USUAL).step())
-                .as("only the listed tracks share the 2,500 points")
-                .isEqualTo(1);
-        assertThat(excerpt.listed())
+        assertThat(VideoSection.listed(tracks, List.of(5, 2500)))
                 .extracting(Track::id)
-                .hasSize(VideoExcerpt.MOST_TRACKS + 1)
-                .endsWith(VideoExcerpt.MOST_TRACKS, 2501);
+                .hasSize(VideoSection.MOST_TRACKS + 1)
+                .endsWith(VideoSection.MOST_TRACKS, 2501);
     }
 
     @Test
-    void workersThatEachReadTwoTracksWriteTheSameReport() throws Exception {
-        List<Track> tracks = IntStream.rangeClosed(1, 5)
-                .mapToObj(id -> track(id, IntStream.of(id % 3)))
+    void theVideosAfterMillionsOfMasksAreListedButNotRead() throws Exception {
+        List<VideoResult> videos = Stream.of(video("a", 2), video("b", 2), video("c", 2)).map(one -> one.with(one.tracks(), one.segments(), HtmlReport.MAX_MASKS / 2, 1, 0, one.naming()))
                 .toList();
-        List<VideoResult> videos = List.of(video("a", 3, tracks), video("b", 2), video("c", 3, tracks));
-        BiFunction<String, StepProgress, Path> write =
-                (folder, progress) -> new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, progress)
-                        .write(out.resolve(folder), summary("test", videos), videos, store);
 
-        Path resumed = Preemptions.survive(2, progress -> write.apply("resumed", progress));
+        JsonNode data = data(new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
+                .write(out, summary("test", videos), videos, store));
 
-        assertThat(data(resumed).get("videos")).hasSize(3);
-        assertThat(resumed).hasSameBinaryContentAs(write.apply("undisturbed", done -> {}));
-        assertThat(out.resolve("resumed/labels.png")).hasSameBinaryContentAs(out.resolve("undisturbed/labels.png"));
+        assertThat(data.get("videos")).hasSize(2);
+        assertThat(data.at("/summary/videos")).hasSize(3);
+        assertThat(data.at("/notes/0").asText()).startsWith("images of the first 2 of 3 videos");
     }
 }

@@ -3,7 +3,6 @@ package io.flowcut.worker.review;
 import static io.flowcut.worker.review.Reviewed.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.objects.BinaryMask;
@@ -95,8 +94,7 @@ class ReviewBenchmark {
                         new VideoResult(info, none, none, none, 0, 0, 0, List.of(), List.of(0), Optional.empty()),
                         tracks.apply(info),
                         MatchingConfig.DEFAULT,
-                        Optional.empty(),
-                        Checkpoint.none());
+                        Optional.empty());
                 outcomes.add(new VideoOutcome(outcomes.size(), Optional.of(result), Optional.empty()));
             }
             CorrectedOutput output = new CorrectedOutput(config, out.toString(), storage);

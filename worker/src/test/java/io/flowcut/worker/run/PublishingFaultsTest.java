@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
-import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.step.WorkProgress;
@@ -419,12 +418,19 @@ class PublishingFaultsTest {
     }
 
     @Test
-    void publishingThatIsStoppedAfterEachVideoOfRunJsonEndsWithTheRightDigests() {
+    void publishingThatIsStoppedWhileItCollectsRunJsonEndsWithTheRightDigests() {
         startOnADiskWithoutFaults();
         StagedLabels labels = stagedOverEarlierLabels();
 
-        Preemptions.surviveEach(
-                "videos described", progress -> RequestedLabels.publish(labels, storage, CONFIG, progress));
+        StepProgress stopped = new WorkProgress("done", 0, work -> {
+            if (work.what().equals("videos described")) {
+                throw new StepStoppedException(StepStoppedException.Reason.DRAINING, "drained");
+            }
+        });
+
+        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, stopped))
+                .isInstanceOf(StepStoppedException.class);
+        RequestedLabels.publish(labels, storage, CONFIG, done -> {});
 
         LabelRun run = LabelRun.find(direct, out).orElseThrow();
         assertThat(run.videos()).hasSize(2);

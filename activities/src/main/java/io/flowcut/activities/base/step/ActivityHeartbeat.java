@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.step;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.video.StepStats;
@@ -9,10 +10,12 @@ import io.temporal.client.ActivityCompletionException;
 import io.temporal.client.ActivityWorkerShutdownException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +43,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     /** The last attempt that has stored a part of the result; 0 if none has. */
     private volatile int storedIn;
 
+    private volatile @Nullable String cursor;
     private boolean cancellable = true;
 
     public ActivityHeartbeat(ActivityExecutionContext context) {
@@ -47,6 +51,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         lastDetails = context.getHeartbeatDetails(Object.class).orElse(0);
         if (lastDetails instanceof Map<?, ?> earlier && earlier.get("storedIn") instanceof Integer attempt) {
             storedIn = attempt;
+            cursor = earlier.get("cursor") instanceof String text ? text : null;
         }
         repeats = REPEATER.scheduleWithFixedDelay(
                 this::repeat, REPEAT.toMillis(), REPEAT.toMillis(), TimeUnit.MILLISECONDS);
@@ -93,8 +98,15 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
      *
      * @param stored tells the workflow that this attempt has made progress
      * @param storedIn tells later attempts which one did so last
+     * @param cursor tells them where to go on
      */
-    private record Marked(@JsonUnwrapped Object details, boolean stored, int storedIn) {}
+    private record Marked(
+            @JsonUnwrapped Object details,
+            boolean stored,
+            int storedIn,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String cursor) {}
 
     /** A number alone has no room for the marks. */
     private record Frames(Number frames) {}
@@ -108,6 +120,17 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     public void stored() {
         storedIn = attempt();
         stored = true;
+    }
+
+    @Override
+    public void storedUpTo(String next) {
+        cursor = next;
+        stored();
+    }
+
+    @Override
+    public Optional<String> cursor() {
+        return Optional.ofNullable(cursor);
     }
 
     /** Which attempt this is since the last one that made progress, from 1. Only these count against a step. */
@@ -129,7 +152,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         alive();
         lastDetails = storedIn == 0
                 ? details
-                : new Marked(details instanceof Number frames ? new Frames(frames) : details, stored, storedIn);
+                : new Marked(details instanceof Number frames ? new Frames(frames) : details, stored, storedIn, cursor);
         try {
             context.heartbeat(lastDetails);
         } catch (ActivityCanceledException e) {
@@ -148,11 +171,6 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
     public int attempt() {
         // Temporal's test environment counts from 0.
         return Math.max(1, context.getInfo().getAttempt());
-    }
-
-    @Override
-    public String task() {
-        return context.getInfo().getWorkflowRunId() + "/" + context.getInfo().getActivityId();
     }
 
     @Override

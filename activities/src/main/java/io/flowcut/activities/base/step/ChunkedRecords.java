@@ -18,8 +18,7 @@ public final class ChunkedRecords implements AutoCloseable {
     private final RecordStore store;
     private final List<FrameRange> chunks;
     private final List<StepKey> keys;
-    private Supplier<Optional<InputStream>> contents;
-    private int position;
+    private final Supplier<Optional<InputStream>> contents;
     private int next;
     private @Nullable Records open;
     private int left;
@@ -35,27 +34,12 @@ public final class ChunkedRecords implements AutoCloseable {
         this.store = store;
         this.chunks = ComputedList.of(chunks, frames);
         keys = ComputedList.of(chunks, key);
-        seek(first);
-    }
-
-    private void seek(int frame) {
-        close();
-        position = frame;
-        next = Bisection.count(chunks.size(), i -> chunks.get(i).end() <= frame);
-        skipped = frame - chunks.get(next).first();
+        next = Bisection.count(chunks.size(), i -> this.chunks.get(i).end() <= first);
+        skipped = first - this.chunks.get(next).first();
         contents = store.inOrder(ComputedList.of(keys.subList(next, keys.size()), StepKey::hex));
     }
 
-    /** The record of a frame, which is fast if it is the next one. */
-    public byte[] at(int frame) {
-        if (frame != position) {
-            seek(frame);
-        }
-        return next();
-    }
-
     public byte[] next() {
-        position++;
         if (open == null) {
             open = Records.of(store, keys.get(next), contents.get());
             left = chunks.get(next++).size();

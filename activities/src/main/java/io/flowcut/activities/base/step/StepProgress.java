@@ -2,6 +2,7 @@ package io.flowcut.activities.base.step;
 
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.video.StepStats;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
@@ -49,13 +50,21 @@ public interface StepProgress {
     /** Says that a part of the result is stored, which no later attempt computes again. */
     default void stored() {}
 
+    /**
+     * The same for parts that no key finds. The cursor is a short text that says where the work goes on, and it travels with the next report. An
+     * activity has one cursor, and a killed worker may lose the last ones, so storing a part twice must be harmless.
+     */
+    default void storedUpTo(String cursor) {
+        stored();
+    }
+
+    /** The last cursor of this attempt or an earlier one. */
+    default Optional<String> cursor() {
+        return Optional.empty();
+    }
+
     /** Which attempt at the step this is, from 1. */
     default int attempt() {
         return 1;
-    }
-
-    /** Names the step, the same in all of its attempts; empty where no other attempt can follow. */
-    default String task() {
-        return "";
     }
 }

@@ -63,11 +63,6 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
-    public Optional<String> listPage(Location folder, String token, Consumer<Entry> found) {
-        return of(folder).listPage(folder, token, found);
-    }
-
-    @Override
     public void walk(Location folder, Consumer<Entry> found) {
         of(folder).walk(folder, found);
     }
@@ -104,8 +99,8 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
 
     /** {@inheritDoc} Both lie on disks, or both in S3. */
     @Override
-    public void replaceFolder(Location from, Location to, Runnable moved) {
-        of(from).replaceFolder(from, to, moved);
+    public void replaceFolder(Location from, Location to, Moves moves) {
+        of(from).replaceFolder(from, to, moves);
     }
 
     @Override

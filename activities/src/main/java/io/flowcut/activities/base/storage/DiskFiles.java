@@ -212,7 +212,7 @@ public final class DiskFiles implements FileSystem {
     }
 
     @Override
-    public void replaceFolder(Location from, Location to, Runnable moved) {
+    public void replaceFolder(Location from, Location to, Moves moves) {
         if (!Files.exists(path(from))) {
             return;
         }

@@ -45,17 +45,6 @@ public interface FileSystem {
     /** Shows what lies directly in a folder, in no order. */
     void list(Location folder, Consumer<Entry> found);
 
-    /**
-     * Shows as much of that as one request gives. On a disk that is all.
-     *
-     * @param token empty for the first page; else what the call before has returned, also in another process
-     * @return the token of the next page, if there is one
-     */
-    default Optional<String> listPage(Location folder, String token, Consumer<Entry> found) {
-        list(folder, found);
-        return Optional.empty();
-    }
-
     /** Shows all files below a folder, in no order; what others remove meanwhile may be left out. */
     void walk(Location folder, Consumer<Entry> found);
 
@@ -118,10 +107,22 @@ public interface FileSystem {
     /**
      * Gives a folder the content of another one, and nothing else. A call that failed can be repeated: the source is either gone
      * at once, and nothing changes without one, or it stays whole for its owner to delete.
-     *
-     * @param moved run after each file, by any thread, where files are moved one by one
      */
-    void replaceFolder(Location from, Location to, Runnable moved);
+    void replaceFolder(Location from, Location to, Moves moves);
+
+    /** Follows {@link #replaceFolder} where it moves files one by one. */
+    interface Moves {
+        /** Called after each file, by any thread. */
+        void moved();
+
+        /** Says that the source with this URI is in place, and all before it. */
+        default void finishedUpTo(String source) {}
+
+        /** What an earlier call with the same sources said last. This call goes on from there. */
+        default Optional<String> finished() {
+            return Optional.empty();
+        }
+    }
 
     /** Deletes files; those that are not there do not matter. */
     void delete(Collection<Location> files);

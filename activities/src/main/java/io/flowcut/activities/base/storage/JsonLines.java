@@ -4,17 +4,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.lang3.function.FailableSupplier;
@@ -24,8 +20,7 @@ import org.apache.commons.lang3.function.FailableSupplier;
  * Closing it without a commit leaves no trace.
  */
 public final class JsonLines implements AutoCloseable {
-    static final String MEDIA_TYPE = "application/gzip";
-    private static final int BUFFER = 1 << 16;
+    private static final String MEDIA_TYPE = "application/gzip";
     private final ArtifactSink sink;
     private final OutputStream out;
     private int count;
@@ -33,7 +28,7 @@ public final class JsonLines implements AutoCloseable {
     public JsonLines(ArtifactStore store) {
         sink = store.create(MEDIA_TYPE);
         try {
-            out = new GZIPOutputStream(sink.stream(), BUFFER);
+            out = new GZIPOutputStream(sink.stream(), 1 << 16);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -81,32 +76,14 @@ public final class JsonLines implements AutoCloseable {
      * @throws FlowCutException of type Storage, here and from the iterator, when it cannot be read
      */
     public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, Class<T> type) {
-        return open(store, lines, Json.COMPACT.readerFor(type), 0);
+        return open(store, lines, Json.COMPACT.readerFor(type));
     }
 
-    /** The same with a reader of the caller's, and without so many lines at the start. These are decompressed, but not parsed. */
-    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects, int skipped) {
+    /** The same with a reader of the caller's. */
+    public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects) {
         InputStream stream = store.open(lines);
         return new Reader<>(
-                lines.uri(),
-                reading(lines.uri(), () -> objects.readValues(after(skipped, new GZIPInputStream(stream, BUFFER)))));
-    }
-
-    private static InputStream after(int lines, InputStream text) throws IOException {
-        if (lines == 0) {
-            return text;
-        }
-        byte[] buffer = new byte[BUFFER];
-        int left = lines;
-        for (int length = text.read(buffer); length >= 0; length = text.read(buffer)) {
-            for (int i = 0; i < length; i++) {
-                if (buffer[i] == '\n' && --left == 0) {
-                    return new SequenceInputStream(new ByteArrayInputStream(buffer, i + 1, length - i - 1), text);
-                }
-            }
-            SignOfLife.give();
-        }
-        return text;
+                lines.uri(), reading(lines.uri(), () -> objects.readValues(new GZIPInputStream(stream, 1 << 16))));
     }
 
     public static <T> List<T> read(ArtifactStore store, ArtifactRef lines, Class<T> type) {
@@ -122,11 +99,6 @@ public final class JsonLines implements AutoCloseable {
         private Reader(String name, MappingIterator<T> objects) {
             this.name = name;
             this.objects = objects;
-        }
-
-        /** Closing it closes this. */
-        public Stream<T> stream() {
-            return Streams.stream(this).onClose(this::close);
         }
 
         @Override
@@ -157,7 +129,7 @@ public final class JsonLines implements AutoCloseable {
         }
     }
 
-    static FlowCutException unwritable(IOException e) {
+    private static FlowCutException unwritable(IOException e) {
         return FlowCutException.storage("JSON lines", "cannot be written: " + e.getMessage(), e);
     }
 

@@ -20,9 +20,15 @@ public final class Parallel {
     /** Half of the connections that a process has to S3. */
     public static final int REQUESTS = 32;
 
+    private static final long MOST_BYTES = 32 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
 
     private Parallel() {}
+
+    /** How many files of a size to fetch at a time, where each is held in memory. */
+    public static int filesInMemory(long bytes) {
+        return (int) Math.max(1, Math.min(REQUESTS, MOST_BYTES / Math.max(1, bytes)));
+    }
 
     /** For calls to one place: many at a time in S3, and in order on a disk, where nothing is waited for. */
     public static <T> void forEach(Location place, Collection<T> items, Consumer<T> action) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
@@ -13,12 +14,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +41,8 @@ final class S3Files implements FileSystem {
     /** Files that are copied or deleted before the next ones are looked at. */
     static final int PAGE = 256;
 
-    /** Beside a folder that is being copied: an empty file for each page that is done. */
-    private static final String RECEIPTS = ".copied";
+    private static final Comparator<String> KEY_ORDER =
+            Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
     private final S3Connection connection;
     private final S3Client client;
@@ -110,34 +113,24 @@ final class S3Files implements FileSystem {
 
     @Override
     public void list(Location folder, Consumer<Entry> found) {
-        entries(folder, "/").forEachRemaining(found);
-    }
-
-    @Override
-    public Optional<String> listPage(Location folder, String token, Consumer<Entry> found) {
-        ListObjectsV2Response page;
-        try {
-            page = client.listObjectsV2(listing(folder)
-                    .delimiter("/")
-                    .continuationToken(token.isEmpty() ? null : token)
-                    .build());
-        } catch (SdkException e) {
-            throw S3Connection.failure(folder, e);
-        }
-        entriesOf(page, folder).forEach(found);
-        return Optional.ofNullable(page.nextContinuationToken()).filter(next -> !next.isEmpty());
+        entries(folder, listing(folder).delimiter("/")).forEachRemaining(found);
     }
 
     @Override
     public void walk(Location folder, Consumer<Entry> found) {
-        entries(folder, null).forEachRemaining(found);
+        entries(folder, listing(folder)).forEachRemaining(found);
     }
 
-    /** @param delimiter makes one entry of each folder below; null for all files in them */
-    private Iterator<Entry> entries(Location folder, @Nullable String delimiter) {
-        Iterator<ListObjectsV2Response> pages = client.listObjectsV2Paginator(
-                        listing(folder).delimiter(delimiter).build())
-                .iterator();
+    /** All files below a folder, or those after one path in it. */
+    private Iterator<Entry> filesAfter(Optional<String> path, Location folder) {
+        return entries(
+                folder,
+                listing(folder).startAfter(path.map(prefix(folder)::concat).orElse(null)));
+    }
+
+    private Iterator<Entry> entries(Location folder, ListObjectsV2Request.Builder request) {
+        Iterator<ListObjectsV2Response> pages =
+                client.listObjectsV2Paginator(request.build()).iterator();
         return Iterators.concat(new Iterator<Iterator<Entry>>() {
             @Override
             public boolean hasNext() {
@@ -301,24 +294,18 @@ final class S3Files implements FileSystem {
         copy(object(from).orElseThrow(() -> FlowCutException.storage(from, "missing", null)), to);
     }
 
-    /** Returns the ETag of the copy; empty where it was made in parts. */
-    private String copy(Entry from, Location to) {
+    private void copy(Entry from, Location to) {
         Location source = from.location();
         try {
             if (from.size() <= connection.sizes().oneCall()) {
-                var copy = client.copyObject(request -> request.sourceBucket(source.bucket())
+                client.copyObject(request -> request.sourceBucket(source.bucket())
                         .sourceKey(source.key())
                         .destinationBucket(to.bucket())
                         .destinationKey(to.key())
                         .overrideConfiguration(S3Connection.timeFor(from.size())));
-                return copy.copyObjectResult() == null
-                        ? ""
-                        : Objects.toString(copy.copyObjectResult().eTag(), "");
-            }
-            if (!new S3Parts(connection, to).copy(source)) {
+            } else if (!new S3Parts(connection, to).copy(source)) {
                 FileSystem.super.copy(source, to);
             }
-            return "";
         } catch (SdkException e) {
             throw S3Connection.failure(source, e);
         }
@@ -335,41 +322,53 @@ final class S3Files implements FileSystem {
      * gone through side by side, and memory holds a page of each.
      */
     @Override
-    public void replaceFolder(Location from, Location to, Runnable moved) {
-        Iterator<List<Entry>> pages = pages(from);
-        PeekingIterator<Entry> targets = Iterators.peekingIterator(entries(to, null));
+    public void replaceFolder(Location from, Location to, Moves moves) {
+        String below = from.uri() + "/";
+        Optional<String> finished =
+                moves.finished().filter(uri -> uri.startsWith(below)).map(uri -> uri.substring(below.length()));
+        Iterator<List<Entry>> pages = Iterators.partition(filesAfter(finished, from), PAGE);
+        PeekingIterator<Entry> targets = Iterators.peekingIterator(filesAfter(finished, to));
+        boolean ordered = true;
         while (pages.hasNext()) {
             List<Entry> page = pages.next();
             Map<String, Entry> sources =
                     Maps.uniqueIndex(page, source -> source.location().in(from));
             String last = page.get(page.size() - 1).location().in(from);
-            Map<Entry, String> there = new ConcurrentHashMap<>();
-            page.forEach(source -> there.put(source, ""));
+            Set<Entry> missing = new LinkedHashSet<>(page);
             List<Location> others = new ArrayList<>();
             while (targets.hasNext()) {
                 Entry target = Objects.requireNonNull(targets.peek());
-                if (pages.hasNext() && isAfter(target.location().in(to), last)) {
+                if (pages.hasNext() && KEY_ORDER.compare(target.location().in(to), last) > 0) {
                     break;
                 }
                 targets.next();
                 Entry source = sources.get(target.location().in(to));
                 if (source == null) {
                     others.add(target.location());
-                } else {
-                    there.put(source, target.stamp());
+                } else if (hasSameETag(source, target)) {
+                    missing.remove(source);
                 }
                 if (others.size() == PAGE) {
                     deleteWithoutSource(others, from, to);
                     others.clear();
                 }
             }
-            copyPage(page, there, from, to, moved);
+            Parallel.forEach(to, missing, source -> {
+                copy(source, to.resolve(source.location().in(from)));
+                moves.moved();
+            });
             deleteWithoutSource(others, from, to);
+            // A service that lists in another order cannot go on after a key.
+            ordered &= page.size() == PAGE && Comparators.isInOrder(sources.keySet(), KEY_ORDER);
+            if (ordered) {
+                moves.finishedUpTo(below + last);
+            }
         }
     }
 
-    private static boolean isAfter(String key, String other) {
-        return Arrays.compareUnsigned(key.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8)) > 0;
+    /** Under SSE-KMS a copy has another ETag than its source, and is then made again. */
+    private static boolean hasSameETag(Entry one, Entry other) {
+        return !unquoted(one.stamp()).isEmpty() && one.stamp().equals(other.stamp());
     }
 
     /** Each is asked for, since a service that lists in another order must not cost a file. */
@@ -381,40 +380,9 @@ final class S3Files implements FileSystem {
         });
     }
 
-    /** @param there for each source, the ETag of the file in its place; empty where there is none */
-    private void copyPage(List<Entry> page, Map<Entry, String> there, Location from, Location to, Runnable moved) {
-        List<Entry> missing = page.stream()
-                .filter(source -> !Objects.equals(source.stamp(), there.get(source)))
-                .toList();
-        // Under SSE-KMS a copy has another ETag than its source, and only a receipt tells that it was made.
-        if (missing.isEmpty()
-                || (!there.containsValue("")
-                        && object(receipt(from, page, there)).isPresent())) {
-            return;
-        }
-        Parallel.forEach(to, missing, source -> {
-            there.put(source, copy(source, to.resolve(source.location().in(from))));
-            moved.run();
-        });
-        if (page.size() == PAGE) {
-            write(receipt(from, page, there), out -> {});
-        }
-    }
-
-    /** It is named after the sources and the ETags of their copies, so it does not count once any of these has changed. */
-    private static Location receipt(Location from, List<Entry> page, Map<Entry, String> copies) {
-        Sha256 digest = new Sha256();
-        page.forEach(source -> digest.state(source).text(unquoted(copies.get(source))));
-        return from.parent().resolve(RECEIPTS).resolve(digest.hex());
-    }
-
     /** Some services put ETags in quotes in one answer and not in another, and some give none. */
     private static String unquoted(@Nullable String etag) {
         return etag == null ? "" : etag.replace("\"", "");
-    }
-
-    private Iterator<List<Entry>> pages(Location folder) {
-        return Iterators.partition(entries(folder, null), PAGE);
     }
 
     /** {@inheritDoc} One at a time: many services refuse the call for many, or want another checksum than AWS. */
@@ -436,7 +404,8 @@ final class S3Files implements FileSystem {
 
     @Override
     public void deleteAll(Location folder) {
-        pages(folder).forEachRemaining(page -> delete(ComputedList.of(page, Entry::location)));
+        Iterators.partition(entries(folder, listing(folder)), PAGE)
+                .forEachRemaining(page -> delete(ComputedList.of(page, Entry::location)));
     }
 
     @Override

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
@@ -71,11 +70,6 @@ public final class Sha256 {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
         digest.update(bytes);
-        return this;
-    }
-
-    public Sha256 texts(List<String> texts) {
-        texts.forEach(this::text);
         return this;
     }
 

@@ -288,30 +288,6 @@ public final class YouTubeVisWriter implements AutoCloseable {
         }
     }
 
-    /** How many elements the file has so far. */
-    public record Counts(long videos, long annotations) {}
-
-    /** Hands all that was appended to the stream. */
-    public Counts flush() throws IOException {
-        json.flush();
-        return new Counts(videos, annotations);
-    }
-
-    /** Goes on where another writer of this file was flushed. What the stream has got up to the end of this call is to be dropped. */
-    public void skip(Counts written) throws IOException {
-        // An empty value makes the generator put a comma before the next one.
-        if (written.videos() > 0) {
-            json.writeRawValue("");
-        }
-        if (written.annotations() > 0) {
-            beginAnnotations();
-            json.writeRawValue("");
-        }
-        videos = written.videos();
-        annotations = written.annotations();
-        json.flush();
-    }
-
     public long videos() {
         return videos;
     }

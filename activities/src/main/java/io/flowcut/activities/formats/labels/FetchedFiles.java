@@ -2,12 +2,12 @@ package io.flowcut.activities.formats.labels;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.FileBatches;
 import io.flowcut.activities.base.storage.FileSystem.Entry;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.SpillFile;
-import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.labels.LabelFile.Opener;
@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * others, and all that readers need by their paths, are copied to the scratch folder.
  */
 final class FetchedFiles implements AutoCloseable {
-    private static final StepKey FETCH = StepKey.of("label files", 1);
-
     /** Larger files are fetched one by one. */
     private static final long SMALL = 8 << 20;
 
@@ -51,7 +49,7 @@ final class FetchedFiles implements AutoCloseable {
     private final Storage storage;
     private final StepProgress progress;
     private final SpillFile fetched;
-    private final Map<Entry, Long> offsets = new HashMap<>();
+    private final Map<Entry, Long> offsets = new ConcurrentHashMap<>();
     private final Map<Entry, Path> copies = new HashMap<>();
     private @Nullable WorkFolder work;
 
@@ -90,12 +88,14 @@ final class FetchedFiles implements AutoCloseable {
                 .toList();
         StepProgress counted = progress.counting("label files fetched", missing.size());
         int before = offsets.size();
-        Function<Entry, byte[]> reader =
-                entry -> withoutImage(storage.files().read(entry.location()).orElseThrow(() -> gone(entry)));
-        FileBatches.read(storage.artifacts(), FETCH, missing, reader, (entry, content) -> {
-            offsets.put(entry, fetched.append(content));
+        long largest = missing.stream().mapToLong(Entry::size).max().orElse(0);
+        for (List<Entry> group : Lists.partition(missing, Parallel.filesInMemory(largest))) {
+            Parallel.forEach(group.get(0).location(), group, entry -> {
+                byte[] content = storage.files().read(entry.location()).orElseThrow(() -> gone(entry));
+                offsets.put(entry, fetched.append(withoutImage(content)));
+            });
             counted.finished(offsets.size() - before);
-        });
+        }
     }
 
     /** In Latin-1 every byte is one character, so all others stay as they are. */

@@ -62,11 +62,6 @@ public record LabelSet(
         }
     }
 
-    /** The same labels with the counter of an earlier attempt. */
-    public LabelSet countingIn(Counter earlier) {
-        return new LabelSet(folder, options, progress, format, readers, images, earlier);
-    }
-
     /** The classes that the labels list, in their order; empty where they have no list. */
     public List<String> classes() {
         return readers.stream()

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.api;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.MaskSpill;
@@ -12,6 +11,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** What a proposer does to the weaker ones and their tracks. */
 public sealed interface Role {
@@ -43,7 +43,7 @@ public sealed interface Role {
         public interface Insertion {
             /** @param video the whole video */
             List<Track> into(
-                    List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, Checkpoint checkpoint);
+                    List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, StepProgress progress);
         }
     }
 
@@ -51,9 +51,5 @@ public sealed interface Role {
     record Revises(Query<Revision> revision) implements Role {}
 
     /** @param identity tells apart whatever changes tracks differently */
-    record Revision(String identity, Change change) {
-        public interface Change {
-            List<Track> apply(List<Track> tracks, MaskSpill spill, Checkpoint checkpoint);
-        }
-    }
+    record Revision(String identity, BiFunction<List<Track>, MaskSpill, List<Track>> change) {}
 }

@@ -35,18 +35,13 @@ final class FrameSteps {
     private final PromptsConfig config;
     private final LabelSet labels;
     private final StepProgress progress;
-    private final Decided decided;
+    /** What was decided, as clauses. */
+    final Set<String> decisions = new LinkedHashSet<>();
 
-    /** What the videos so far have shown. */
-    static final class Decided {
-        final Set<String> clauses = new LinkedHashSet<>();
+    /** Once the images of one video have shown that the numbers are those of frames, the other videos are not opened. */
+    private boolean settled;
 
-        /** Once the images of one video have shown that the numbers are those of frames, the other videos are not opened. */
-        private boolean settled;
-    }
-
-    FrameSteps(Storage storage, PromptsConfig config, LabelSet labels, Decided decided, StepProgress progress) {
-        this.decided = decided;
+    FrameSteps(Storage storage, PromptsConfig config, LabelSet labels, StepProgress progress) {
         this.storage = storage;
         this.config = config;
         this.labels = labels;
@@ -72,7 +67,7 @@ final class FrameSteps {
         }
         Label.Image last = given.images.lastEntry().getValue().image();
         boolean sampled = LabelNames.isRoboflowSample(last.name());
-        if (decided.settled && !sampled) {
+        if (settled && !sampled) {
             return Optional.empty();
         }
         Location place = Location.of(video.uri());
@@ -104,12 +99,12 @@ final class FrameSteps {
                             + ", which is the video's frame rate divided by the sampling rate");
         }
         if (found.isEmpty() && !images.isEmpty()) {
-            decided.clauses.add("the images were not found in the video, so their numbers are taken for frames; "
-                    + OPTION + " says otherwise");
+            decisions.add("the images were not found in the video, so their numbers are taken for frames; " + OPTION
+                    + " says otherwise");
         }
-        decided.settled |= !images.isEmpty() && found.stream().allMatch(SampledFrames.Sampling::isEveryFrame);
+        settled |= !images.isEmpty() && found.stream().allMatch(SampledFrames.Sampling::isEveryFrame);
         return found.filter(sampling -> sampled || !sampling.isEveryFrame()).map(sampling -> {
-            decided.clauses.add(String.format(Locale.ROOT, "by the images, a step of %.1f frames", sampling.step()));
+            decisions.add(String.format(Locale.ROOT, "by the images, a step of %.1f frames", sampling.step()));
             return sampling::frame;
         });
     }
@@ -124,7 +119,7 @@ final class FrameSteps {
         if (given.lowestNumber < first) {
             throw FlowCutException.badInput(file, "has a sample 0, so it does not count from 1");
         }
-        decided.clauses.add("a step of "
+        decisions.add("a step of "
                 + BigDecimal.valueOf(config.step()).stripTrailingZeros().toPlainString() + " frames");
         return number -> (int) Math.min(Integer.MAX_VALUE, Math.round((number - first) * config.step()));
     }

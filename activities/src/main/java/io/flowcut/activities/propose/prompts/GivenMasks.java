@@ -1,6 +1,6 @@
 package io.flowcut.activities.propose.prompts;
 
-import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -10,7 +10,6 @@ import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.output.Coverage;
-import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,41 +27,30 @@ final class GivenMasks {
 
     private final VideoPrompts prompts;
     private final Optional<Rle> leftOut;
-
-    /** The tracks up to some frame. */
-    private static final class Written {
-        private final TrackSheet sheet;
-        private final Set<Integer> checked = new HashSet<>();
-        private int lastId;
-
-        Written(MaskSpill spill, int lastId) {
-            sheet = new TrackSheet(spill);
-            this.lastId = lastId;
-        }
-    }
+    private final Set<Integer> checked = new HashSet<>();
+    private int lastId;
 
     GivenMasks(VideoPrompts prompts, ArtifactStore store) {
         this.prompts = prompts;
         leftOut = Optional.ofNullable(Coverage.of(prompts.video, store).ignored());
     }
 
-    List<Track> process(List<Track> tracks, MaskSpill spill, Checkpoint checkpoint) {
-        int lastId = tracks.stream().map(Track::id).reduce(prompts.lastId(), Math::max);
+    /** Called once. */
+    List<Track> process(List<Track> tracks, MaskSpill spill, StepProgress progress) {
+        lastId = tracks.stream().map(Track::id).reduce(prompts.lastId(), Math::max);
         MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
-        LabelledFrames labelled = prompts.video.labelled();
-        Written written = checkpoint.loop(
-                "frames combined",
-                labelled.count(),
-                () -> new Written(spill, lastId),
-                (soFar, i) -> write(labelled.frame(i), new ArrayList<>(masks.at(labelled.frame(i))), soFar));
-        return written.sheet.tracks().stream()
-                .map(track ->
-                        track.scored(written.checked.contains(track.id()) ? 1 : Math.min(track.score(), BEST_SCORE)))
+        TrackSheet sheet = new TrackSheet(spill);
+        prompts.video.labelled().frames().forEach(frame -> {
+            write(frame, new ArrayList<>(masks.at(frame)), sheet);
+            progress.finished(0);
+        });
+        return sheet.tracks().stream()
+                .map(track -> track.scored(checked.contains(track.id()) ? 1 : Math.min(track.score(), BEST_SCORE)))
                 .map(track -> track.childOf(prompts.parent(track.id())))
                 .toList();
     }
 
-    private void write(int frame, List<MasksByFrame.Seen<Track>> others, Written written) {
+    private void write(int frame, List<MasksByFrame.Seen<Track>> others, TrackSheet sheet) {
         List<Rle> exact = new ArrayList<>();
         for (VideoPrompts.Given given : prompts.at(frame)) {
             Rle mask = leftOut.map(given.pixels()::without).orElse(given.pixels());
@@ -75,10 +63,10 @@ final class GivenMasks {
                 own.ifPresent(others::remove);
                 int id = given.id() > 0
                         ? given.id()
-                        : own.map(seen -> seen.track().id()).orElseGet(() -> ++written.lastId);
+                        : own.map(seen -> seen.track().id()).orElseGet(() -> ++lastId);
                 TrackClass named = given.category() == null ? null : new TrackClass(given.category(), null);
-                written.sheet.add(id, named, new TrackMask(frame, mask, 1));
-                written.checked.add(id);
+                sheet.add(id, named, new TrackMask(frame, mask, 1));
+                checked.add(id);
                 exact.add(mask);
             }
         }
@@ -88,7 +76,7 @@ final class GivenMasks {
             TrackMask mask = new TrackMask(frame, rest, Math.min(seen.mask().score(), BEST_SCORE));
             TrackClass named = seen.track().named();
             // The class of a prompt is no guess of a model, so it has no score.
-            written.sheet.add(seen.track().id(), named == null ? null : new TrackClass(named.name(), null), mask);
+            sheet.add(seen.track().id(), named == null ? null : new TrackClass(named.name(), null), mask);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.prompts;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -43,13 +42,10 @@ import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -139,15 +135,15 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
 
     private Role.Revision revision(VideoKeys keys, Host host, StepProgress progress) {
         StepKey key = key(keys, keys.wholeVideo());
-
-        return new Role.Revision(key.hex() + IdentityAnchors.VERSION, (found, spill, checkpoint) -> {
+        StepProgress frames = progress.tally("frames combined");
+        return new Role.Revision(key.hex() + IdentityAnchors.VERSION, (found, spill) -> {
             if (config.prompts().labels().isEmpty()) {
                 return found;
             }
             List<Track> given = given(keys, host);
             try (VideoPrompts prompts = VideoPrompts.ofView(keys.video(), host.store(), progress)) {
                 int lastId = prompts.lastId();
-                return new IdentityAnchors(given, found, id -> id <= lastId).process(spill, checkpoint);
+                return new IdentityAnchors(given, found, id -> id <= lastId).process(spill, () -> frames.finished(0));
             }
         });
     }
@@ -159,19 +155,15 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
         given(keys, host).stream()
                 .filter(track -> track.masks().size() > 1)
                 .forEach(track -> numbered.put(track.id(), track));
-        Function<Checkpoint, Boolean> allKept = checkpoint -> {
-            Set<Integer> kept = VideoTracks.summarise(host.store(), tracks, checkpoint, HashSet::new, (ids, track) -> {
+        if (!numbered.isEmpty()) {
+            VideoTracks.forEach(host.store(), tracks, progress, track -> {
                 Track own = numbered.get(track.id());
                 if (own != null && hasAllMasks(track, own)) {
-                    ids.add(track.id());
+                    numbered.remove(track.id());
                 }
             });
-            return kept.equals(numbered.keySet());
-        };
-        String key =
-                key(keys, keys.wholeVideo()).input("numbers kept").input(tracks).hex();
-        boolean resumes = Checkpoint.isWorthwhile(video);
-        return numbered.isEmpty() || Checkpoint.remembered(host.store(), key, resumes, Boolean.class, progress, allKept)
+        }
+        return numbered.isEmpty()
                 ? video
                 : video.withWarning(
                         "the same number in two labelled frames often belongs to objects that never meet, so the"
@@ -237,7 +229,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
                 }
             }
         }
-        return new GivenMasks(given, host.store()).process(sheet.tracks(), spill, Checkpoint.none(done));
+        return new GivenMasks(given, host.store()).process(sheet.tracks(), spill, done);
     }
 
     /** The masks that SAM makes of boxes and points. */

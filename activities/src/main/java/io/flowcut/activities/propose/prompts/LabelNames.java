@@ -1,14 +1,10 @@
 package io.flowcut.activities.propose.prompts;
 
 import com.google.common.base.Suppliers;
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.LongListing;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.SpelledPath;
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
@@ -36,7 +32,7 @@ final class LabelNames {
 
     private static final Pattern FRAME = Pattern.compile("(?i)((^|[-_. ]+)(frame|image|img|f))?[-_. ]*\\d+$");
 
-    private final Storage storage;
+    private final FileSystem files;
     private final List<VideoSource> videos;
     private final StepProgress progress;
 
@@ -46,9 +42,9 @@ final class LabelNames {
     /** The folders are listed only if some image is not named after its video. */
     private final Supplier<Map<String, List<Integer>>> byFrame = Suppliers.memoize(this::listFrames)::get;
 
-    LabelNames(Storage storage, List<VideoSource> videos, StepProgress progress) {
-        this.progress = progress;
-        this.storage = storage;
+    LabelNames(FileSystem files, List<VideoSource> videos, StepProgress progress) {
+        this.progress = progress.tally("folders of frames listed");
+        this.files = files;
         this.videos = videos;
         for (int i = 0; i < videos.size(); i++) {
             Location place = Location.of(videos.get(i).uri());
@@ -127,26 +123,22 @@ final class LabelNames {
     }
 
     private Map<String, List<Integer>> listFrames() {
-        Sha256 ids = new Sha256().texts(ComputedList.of(videos, VideoSource::videoId));
-        return Checkpoint.onceInTask(
-                storage.artifacts(),
-                "frames of " + ids.hex(),
-                progress,
-                checkpoint ->
-                        checkpoint.loop("folders of frames listed", videos.size(), HashMap::new, this::addFrames));
-    }
-
-    private void addFrames(Map<String, List<Integer>> found, int video) {
-        Location folder = Location.of(videos.get(video).uri());
-        if (storage.files().isFolder(folder)) {
-            new LongListing(storage.files(), storage.artifacts(), progress).list(folder, frame -> {
-                String name = plain(frame.location().name());
-                // A bare number tells nothing of its video.
-                if (!FRAME.matcher(name).matches()) {
-                    put(found, name, video);
-                }
-                put(found, videos.get(video).videoId() + "_" + name, video);
-            });
+        Map<String, List<Integer>> found = new HashMap<>();
+        for (int i = 0; i < videos.size(); i++) {
+            int video = i;
+            progress.finished(0);
+            Location folder = Location.of(videos.get(i).uri());
+            if (files.isFolder(folder)) {
+                files.list(folder, frame -> {
+                    String name = plain(frame.location().name());
+                    // A bare number tells nothing of its video.
+                    if (!FRAME.matcher(name).matches()) {
+                        put(found, name, video);
+                    }
+                    put(found, videos.get(video).videoId() + "_" + name, video);
+                });
+            }
         }
+        return found;
     }
 }

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.prompts;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
@@ -111,9 +110,9 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     }
 
     private static List<Track> withGivenMasks(
-            List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, Checkpoint checkpoint) {
-        try (VideoPrompts prompts = new VideoPrompts(video, store, checkpoint.progress())) {
-            return new GivenMasks(prompts, store).process(tracks, spill, checkpoint);
+            List<Track> tracks, VideoInfo video, ArtifactStore store, MaskSpill spill, StepProgress progress) {
+        try (VideoPrompts prompts = new VideoPrompts(video, store, progress)) {
+            return new GivenMasks(prompts, store).process(tracks, spill, progress.tally("frames combined"));
         }
     }
 

@@ -1,12 +1,9 @@
 package io.flowcut.activities.propose.prompts;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.ClassDefinitions;
@@ -35,12 +32,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -86,42 +81,22 @@ public final class PromptReader {
         Set<List<String>> places =
                 videos.stream().map(video -> Location.of(video.uri()).names()).collect(Collectors.toSet());
         Predicate<Location> isVideo = folder -> places.contains(folder.names());
-        Function<Checkpoint, Matched> match =
-                checkpoint -> checkpoint.loop("sets of prompts read", byPath.entrySet(), Matched::new, (all, set) -> {
-                    Location place = Location.of(set.getKey());
-                    List<VideoSource> some = set.getValue();
-                    try (LabelSpill spill = new LabelSpill(storage.artifacts())) {
-                        all.add(LabelSet.with(
-                                storage,
-                                place,
-                                options.with(named(some)),
-                                isVideo,
-                                progress,
-                                labels -> read(place, labels, some, spill, checkpoint)));
-                    }
-                });
-        Sha256 asked = new Sha256();
-        byPath.forEach((path, some) -> asked.text(path).texts(ComputedList.of(some, VideoSource::videoId)));
-        Matched matched = Checkpoint.onceInTask(storage.artifacts(), "prompts " + asked.hex(), progress, match);
-        summaries.addAll(matched.summaries());
-        return videos.stream().map(matched::prompted).toList();
-    }
-
-    /** @param byVideo by the ids of the videos that get prompts */
-    private record Matched(Map<String, PromptsConfig.Labels> byVideo, List<LabelSummary> summaries) {
-        Matched() {
-            this(new HashMap<>(), new ArrayList<>());
-        }
-
-        void add(Matched other) {
-            byVideo.putAll(other.byVideo);
-            summaries.addAll(other.summaries);
-        }
-
-        VideoSource prompted(VideoSource video) {
-            PromptsConfig.Labels own = byVideo.get(video.videoId());
-            return own == null ? video : video.with(own);
-        }
+        Map<String, VideoSource> prompted = new HashMap<>();
+        byPath.forEach((path, some) -> {
+            try (LabelSpill spill = new LabelSpill(storage.artifacts())) {
+                Location place = Location.of(path);
+                prompted.putAll(LabelSet.with(
+                        storage,
+                        place,
+                        options.with(named(some)),
+                        isVideo,
+                        progress,
+                        labels -> read(place, labels, some, spill)));
+            }
+        });
+        return videos.stream()
+                .map(video -> prompted.getOrDefault(video.videoId(), video))
+                .toList();
     }
 
     private static ReadOptions.Videos named(List<VideoSource> videos) {
@@ -137,29 +112,21 @@ public final class PromptReader {
         return summaries;
     }
 
-    /** Another attempt parses the labels again, and goes on with the next video. */
-    private Matched read(
-            Location place, LabelSet opened, List<VideoSource> videos, LabelSpill spill, Checkpoint checkpoint) {
-        Map<List<Integer>, VideoLabels> fitting = byVideo(place, opened, videos, spill);
-        LabelSet labels = opened.countingIn(checkpoint.once(opened::counter));
+    /** Those of the videos that get prompts, by their ids. */
+    private Map<String, VideoSource> read(Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
+        Map<List<Integer>, VideoLabels> fitting = byVideo(place, labels, videos, spill);
         Map<String, String> classes = classes(place, labels, fitting.values());
         // One video shows how all are counted.
         boolean fromZero = fitting.values().stream().anyMatch(VideoLabels::countsFromZero);
         OptionalInt firstFrame = labels.firstFrame().isEmpty() && fromZero ? OptionalInt.of(0) : labels.firstFrame();
-        FrameSteps.Decided decided = checkpoint.once(FrameSteps.Decided::new);
-        FrameSteps steps = new FrameSteps(storage, config.prompts(), labels, decided, progress);
-        List<List<Integer>> order = checkpoint.once(() -> new ArrayList<>(fitting.keySet()));
-        if (!fitting.keySet().equals(Set.copyOf(order))) {
-            throw FlowCutException.badInput(place, "the labels changed while they were read");
-        }
-        Map<String, PromptsConfig.Labels> prompted = checkpoint.once(HashMap::new);
-        checkpoint.forEach("videos given their prompts", order, places -> {
-            VideoLabels given = Objects.requireNonNull(fitting.get(places));
+        FrameSteps steps = new FrameSteps(storage, config.prompts(), labels, progress);
+        Map<String, VideoSource> prompted = new HashMap<>();
+        fitting.forEach((places, given) -> {
             Optional<IntUnaryOperator> frames = steps.of(videos.get(places.get(0)), given, firstFrame);
             // Where its own numbers show that, the others' are left out of its prompts, and so of its keys.
             OptionalInt usual = given.lowestNumber == 0 ? labels.firstFrame() : firstFrame;
             PromptsConfig.Labels own = store(place, labels, given, classes, frames, usual);
-            places.stream().map(videos::get).forEach(video -> prompted.put(video.videoId(), own));
+            places.stream().map(videos::get).forEach(video -> prompted.put(video.videoId(), video.with(own)));
         });
         PromptsConfig prompts = config.prompts();
         if (!prompts.learn()
@@ -167,18 +134,19 @@ public final class PromptReader {
             // Its probe skips a video without labels, and says why.
             PromptsConfig.Labels none =
                     store(place, labels, new VideoLabels(spill), classes, Optional.empty(), labels.firstFrame());
-            videos.forEach(video -> prompted.putIfAbsent(video.videoId(), none));
+            videos.forEach(video -> prompted.putIfAbsent(video.videoId(), video.with(none)));
         }
         List<String> decisions = new ArrayList<>();
         FrameSteps.firstFrame(prompts, firstFrame).ifPresent(first -> decisions.add("frames from " + first));
-        decisions.addAll(decided.clauses);
-        return new Matched(prompted, List.of(labels.summary(decisions)));
+        decisions.addAll(steps.decisions);
+        summaries.add(labels.summary(decisions));
+        return prompted;
     }
 
     /** The labels that have objects, by the places of their videos in the list. */
     private Map<List<Integer>, VideoLabels> byVideo(
             Location place, LabelSet labels, List<VideoSource> videos, LabelSpill spill) {
-        LabelNames names = new LabelNames(storage, videos, progress);
+        LabelNames names = new LabelNames(storage.files(), videos, progress);
         Map<List<Integer>, VideoLabels> fitting = new LinkedHashMap<>();
         NavigableMap<String, VideoLabels> others = new TreeMap<>();
         Map<String, VideoLabels> byImage = new HashMap<>();

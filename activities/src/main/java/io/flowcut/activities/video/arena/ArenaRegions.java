@@ -1,10 +1,7 @@
 package io.flowcut.activities.video.arena;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
@@ -35,20 +32,18 @@ public final class ArenaRegions {
         ofRun.arenaFiles().forEach(name -> files.put(name, ArenaFile.read(storage.files(), Location.of(name))));
     }
 
-    /** The videos with their regions. It resumes, since each video may have to be read. */
+    /** The videos with their regions. */
     public List<VideoSource> apply(List<VideoSource> videos, StepProgress progress) {
         if (files.isEmpty()) {
             return videos;
         }
-        return Checkpoint.onceInTask(
-                storage.artifacts(),
-                "regions of "
-                        + new Sha256()
-                                .texts(ComputedList.of(videos, VideoSource::videoId))
-                                .hex(),
-                progress,
-                checkpoint -> checkpoint.loop(
-                        "regions found", videos, ArrayList<VideoSource>::new, (all, video) -> all.add(apply(video))));
+        StepProgress counted = progress.counting("regions found", videos.size());
+        List<VideoSource> all = new ArrayList<>();
+        for (VideoSource video : videos) {
+            all.add(apply(video));
+            counted.finished(all.size());
+        }
+        return all;
     }
 
     private VideoSource apply(VideoSource video) {

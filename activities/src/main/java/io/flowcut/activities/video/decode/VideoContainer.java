@@ -172,7 +172,7 @@ public final class VideoContainer implements AutoCloseable {
     }
 
     /** Goes to a key frame at or before a time stamp, as {@link #read} gives them; false when that fails. */
-    public boolean seek(long timestamp) {
+    boolean seek(long timestamp) {
         if (!raw) {
             awaitsKeyFrame = true;
             return succeeded(avformat.av_seek_frame(container, stream, timestamp, avformat.AVSEEK_FLAG_BACKWARD));

@@ -1,14 +1,11 @@
 package io.flowcut.activities.video.input;
 
 import com.google.common.collect.Lists;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.base.storage.Parallel;
-import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.base.storage.Storage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -103,45 +99,39 @@ public record FolderListing(
     }
 
     /** The frames of a folder that is one video: its JPEG and PNG files, or else all other images. */
-    public List<String> frames(Storage storage, Location folder, StepProgress progress) {
-        if (!pictures.isEmpty()) {
-            return pictures;
-        }
-        Sha256 names = new Sha256().text(folder.uri()).texts(others);
-        return Checkpoint.onceInTask(
-                storage.artifacts(),
-                "images among " + names.hex(),
-                progress,
-                checkpoint -> byContent(storage.files(), folder, checkpoint).pictures());
+    public List<String> frames(FileSystem files, Location folder, StepProgress progress) {
+        return pictures.isEmpty() ? byContent(files, folder, progress).pictures() : pictures;
     }
 
     /** Files that their content says to be images or videos, and those that are neither. */
     record ByContent(List<String> pictures, List<String> videos, List<String> rest) {}
 
     /** Looks into the files whose endings do not say what they are. */
-    ByContent byContent(FileSystem files, Location folder, Checkpoint checkpoint) {
-        Map<String, Integer> strange = checkpoint.once(HashMap::new);
+    ByContent byContent(FileSystem files, Location folder, StepProgress progress) {
+        Map<String, Integer> strange = new HashMap<>();
         Predicate<String> worthALook = name -> InputKind.of(name) == InputKind.OTHER
                 && !PREVIEWS.contains(InputKind.ending(name))
                 && strange.getOrDefault(InputKind.ending(name), 0) < LOOKED_INTO;
-        Supplier<ByContent> none = () -> new ByContent(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        return checkpoint.loop(
-                "groups of files identified", Lists.partition(others, Parallel.REQUESTS), none, (found, names) -> {
-                    Map<String, InputKind> kinds = new ConcurrentHashMap<>();
-                    Parallel.forEach(
-                            folder,
-                            names.stream().filter(worthALook).toList(),
-                            name -> kinds.put(name, InputKind.ofContent(files, folder.resolve(name))));
-                    for (String name : names) {
-                        switch (worthALook.test(name) ? kinds.getOrDefault(name, InputKind.OTHER) : InputKind.OTHER) {
-                            case PICTURE -> found.pictures.add(name);
-                            case VIDEO -> found.videos.add(name);
-                            default -> {
-                                found.rest.add(name);
-                                strange.merge(InputKind.ending(name), 1, Integer::sum);
-                            }
-                        }
+        ByContent found = new ByContent(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        StepProgress identified = progress.tally("groups of files identified");
+        for (List<String> names : Lists.partition(others, Parallel.REQUESTS)) {
+            Map<String, InputKind> kinds = new ConcurrentHashMap<>();
+            Parallel.forEach(
+                    folder,
+                    names.stream().filter(worthALook).toList(),
+                    name -> kinds.put(name, InputKind.ofContent(files, folder.resolve(name))));
+            for (String name : names) {
+                switch (worthALook.test(name) ? kinds.getOrDefault(name, InputKind.OTHER) : InputKind.OTHER) {
+                    case PICTURE -> found.pictures.add(name);
+                    case VIDEO -> found.videos.add(name);
+                    default -> {
+                        found.rest.add(name);
+                        strange.merge(InputKind.ending(name), 1, Integer::sum);
                     }
-                });
+                }
+            }
+            identified.finished(0);
+        }
+        return found;
     }
 }

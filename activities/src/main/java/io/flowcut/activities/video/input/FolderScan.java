@@ -1,26 +1,22 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.LongListing;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Parallel;
-import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,35 +42,33 @@ final class FolderScan {
             "masks", "mask", "annotations", "annotations_unsupervised", "imagesets", "groundtruth", "gt", "labels");
 
     private final FileSystem files;
-    private final LongListing folders;
     private final Location input;
     private final CountLimit limit;
-    private final Checkpoint checkpoint;
+    private final StepProgress progress;
+    private final StepProgress searched;
     private final ReentrantLock largeFolder = new ReentrantLock();
-    private final List<Found> found;
+    private final List<Found> found = new ArrayList<>();
     private final Deque<String> above = new ArrayDeque<>();
     /**
      * Videos whose names have unusual endings, and folders of unusual images: they come after all others, whose numbers in
      * annotations.json must not depend on them.
      */
-    private final List<Found> later;
+    private final List<Found> later = new ArrayList<>();
 
     /** @param identity is the same however the folder is reached */
     private record Listed(String identity, FolderListing listing) {}
 
-    FolderScan(Storage storage, Location input, CountLimit limit, Checkpoint checkpoint) {
+    FolderScan(FileSystem files, Location input, CountLimit limit, StepProgress progress) {
         this.limit = limit;
-        files = storage.files();
-        folders = new LongListing(files, storage.artifacts(), checkpoint.progress());
+        this.files = files;
         this.input = input;
-        this.checkpoint = checkpoint;
-        found = checkpoint.once(ArrayList::new);
-        later = checkpoint.once(ArrayList::new);
+        this.progress = progress;
+        searched = progress.tally("files and folders searched");
     }
 
     /** @throws FlowCutException of type BadInput when there is no video in it, or a folder mixes frames with videos */
     List<Found> scan() {
-        checkpoint.once(() -> list(input)).ifPresent(listed -> visit(input, listed));
+        list(input).ifPresent(listed -> visit(input, listed));
         if (videos() == 0) {
             throw FlowCutException.badInput(input, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
         }
@@ -126,7 +120,7 @@ final class FolderScan {
     private FolderListing listing(Location folder) {
         List<FileSystem.Entry> entries = new ArrayList<>();
         try {
-            folders.list(folder, entry -> {
+            files.list(folder, entry -> {
                 entries.add(entry);
                 if (entries.size() == LARGE_FOLDER) {
                     largeFolder.lock();
@@ -146,7 +140,7 @@ final class FolderScan {
         if (!listing.masks().isEmpty()) {
             LOG.warn("{}: taken for masks, and not for frames: {}", folder, FolderListing.some(listing.masks(), NAMED));
         }
-        int before = checkpoint.once(this::videos);
+        int before = videos();
         if (!listing.pictures().isEmpty()) {
             found.add(Found.at(folder, nameOf(folder), input));
             warnOfRest(folder, listing.others());
@@ -160,7 +154,7 @@ final class FolderScan {
     }
 
     private void visitMany(Location folder, FolderListing listing) {
-        FolderListing.ByContent others = listing.byContent(files, folder, checkpoint);
+        FolderListing.ByContent others = listing.byContent(files, folder, progress);
         boolean hasFrames =
                 !others.pictures().isEmpty() || listing.folders().stream().anyMatch(FolderScan::isFrameFolder);
         List<String> members = new ArrayList<>(listing.videos());
@@ -174,16 +168,17 @@ final class FolderScan {
         }
         members.sort(new NaturalOrder());
 
-        int before = checkpoint.once(this::videos);
+        int before = videos();
         limit.check(input.toString(), before + listing.videos().size());
         visitMembers(folder, members, Set.copyOf(listing.videos()));
         List<String> rest = new ArrayList<>(others.rest());
-        StackSets sets = new StackSets(files, checkpoint);
-        checkpoint.forEach("videos found", others.videos(), name -> {
+        StackSets sets = new StackSets(files);
+        for (String name : others.videos()) {
             if (sets.isNew(folder.resolve(name))) {
                 later.add(Found.at(folder.resolve(name), Location.stem(name), input));
             }
-        });
+            searched.finished(0);
+        }
         if (videos() == before && !others.pictures().isEmpty()) {
             later.add(Found.at(folder, nameOf(folder), input));
         } else {
@@ -198,25 +193,24 @@ final class FolderScan {
 
     /** In S3 each folder takes a request, so the next ones are listed together. */
     private void visitMembers(Location folder, List<String> members, Set<String> videoFiles) {
-        Supplier<Map<String, Optional<Listed>>> none = HashMap::new;
-        checkpoint.loop("files and folders searched", members.size(), none, (ahead, i) -> {
+        Map<String, Optional<Listed>> ahead = new ConcurrentHashMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            searched.finished(0);
             String name = members.get(i);
             Location member = folder.resolve(name);
             if (videoFiles.contains(name)) {
                 found.add(Found.at(member, Location.stem(name), input));
-                return;
+                continue;
             }
             if (!ahead.containsKey(name)) {
                 List<String> next = members.subList(i, members.size()).stream()
                         .filter(one -> !videoFiles.contains(one))
                         .limit(Parallel.REQUESTS)
                         .toList();
-                Map<String, Optional<Listed>> shared = Collections.synchronizedMap(ahead);
-                Parallel.forEach(folder, next, one -> shared.put(one, list(folder.resolve(one))));
+                Parallel.forEach(folder, next, one -> ahead.put(one, list(folder.resolve(one))));
             }
-            Objects.requireNonNull(ahead.get(name)).ifPresent(listed -> visit(member, listed));
-            ahead.remove(name);
-        });
+            Objects.requireNonNull(ahead.remove(name)).ifPresent(listed -> visit(member, listed));
+        }
     }
 
     private static void warnOfRest(Location folder, List<String> names) {

@@ -1,6 +1,5 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -55,8 +54,7 @@ public final class InputResolver {
 
         Choices choices = new Choices(storage, footage);
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
-        List<Found> found = Checkpoint.onceInTask(
-                storage.artifacts(), "inputs " + inputs, progress, checkpoint -> find(inputs, choices, checkpoint));
+        List<Found> found = find(inputs, choices, progress);
         List<VideoSource> videos = new ArrayList<>();
         for (String id : new VideoIds(found, known).assign()) {
             Found video = found.get(videos.size());
@@ -74,20 +72,24 @@ public final class InputResolver {
         return prompts;
     }
 
-    private List<Found> find(List<String> inputs, Choices choices, Checkpoint checkpoint) {
-        ManifestReader manifests = new ManifestReader(storage, choices, checkpoint);
-        StackSets sets = new StackSets(storage.files(), checkpoint);
-        return checkpoint.loop("inputs searched", inputs, ArrayList::new, (found, input) -> {
+    private List<Found> find(List<String> inputs, Choices choices, StepProgress progress) {
+        ManifestReader manifests = new ManifestReader(storage, choices);
+        StackSets sets = new StackSets(storage.files());
+        StepProgress counted = progress.counting("videos found", 0);
+        List<Found> found = new ArrayList<>();
+        for (String input : inputs) {
             Consumer<Found> sink = video -> {
                 found.add(video);
                 limit.check(input, found.size());
+                counted.finished(found.size());
             };
-            resolveOne(input, manifests, sets, sink, checkpoint);
-        });
+            resolveOne(input, manifests, sets, sink, progress);
+        }
+        return found;
     }
 
     private void resolveOne(
-            String input, ManifestReader manifests, StackSets sets, Consumer<Found> sink, Checkpoint checkpoint) {
+            String input, ManifestReader manifests, StackSets sets, Consumer<Found> sink, StepProgress progress) {
         String shown = Redaction.of(input.isBlank() ? "input" : input);
         Location place = Location.of(input, shown);
         FileSystem.Entry entry = storage.files()
@@ -95,7 +97,7 @@ public final class InputResolver {
                 .orElseThrow(() ->
                         FlowCutException.badInput(shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
         if (entry.folder()) {
-            new FolderScan(storage, place, limit, checkpoint).scan().forEach(sink);
+            new FolderScan(storage.files(), place, limit, progress).scan().forEach(sink);
             return;
         }
         // A shell's pattern names all files of a set.

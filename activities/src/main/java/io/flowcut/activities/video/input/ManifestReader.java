@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.SpelledPath;
@@ -21,7 +20,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -29,7 +27,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -53,13 +50,10 @@ final class ManifestReader {
 
     private final Storage storage;
     private final Choices choices;
-    private final Checkpoint checkpoint;
-    private final Set<String> chosenIds;
+    private final Set<String> chosenIds = new HashSet<>();
     private final ObjectMapper json = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    ManifestReader(Storage storage, Choices choices, Checkpoint checkpoint) {
-        this.checkpoint = checkpoint;
-        chosenIds = checkpoint.once(HashSet::new);
+    ManifestReader(Storage storage, Choices choices) {
         this.choices = choices;
         this.storage = storage;
     }
@@ -101,35 +95,27 @@ final class ManifestReader {
                 || (isPlainList(list) && CELLS.matcher(start).lookingAt());
     }
 
-    private static final class LinesRead {
-        private int count;
-        private boolean anyVideo;
-    }
-
     private boolean readLines(Location manifest, BufferedReader reader, Consumer<Found> sink) throws IOException {
-        try {
-            LinesRead all = checkpoint.loopFrom(
-                    "lines read", first -> reader.lines().skip(first), LinesRead::new, (read, line) -> {
-                        read.count++;
-                        String text = read.count == 1 && line.startsWith("\ufeff") ? line.substring(1) : line;
-                        if (!text.isBlank() && !text.startsWith("#")) {
-                            read.anyVideo = true;
-                            String where = manifest + " line " + read.count;
-                            boolean isJson = "{[\"".indexOf(text.strip().charAt(0)) >= 0;
-                            sink.accept(isJson ? parse(where, manifest, text) : plain(where, manifest, text.strip()));
-                        }
-                    });
-            return all.anyVideo;
-        } catch (UncheckedIOException e) {
-            throw Objects.requireNonNull(e.getCause());
+        boolean any = false;
+        int number = 0;
+        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+            number++;
+            String text = number == 1 && line.startsWith("\ufeff") ? line.substring(1) : line;
+            if (!text.isBlank() && !text.startsWith("#")) {
+                any = true;
+                String where = manifest + " line " + number;
+                boolean isJson = "{[\"".indexOf(text.strip().charAt(0)) >= 0;
+                sink.accept(isJson ? parse(where, manifest, text) : plain(where, manifest, text.strip()));
+            }
         }
+        return any;
     }
 
     private boolean readTable(Location table, byte[] content, Consumer<Found> sink) {
         String file = table.toString();
         List<TextFile.Row> rows = TextFile.rows(file, TextFile.text(file, content));
         List<VideoTable.Entry> entries = new VideoTable(file, rows, cell -> exists(table, cell)).entries();
-        checkpoint.forEach("rows read", entries, row -> {
+        for (VideoTable.Entry row : entries) {
             String where = row.where();
             Found video = plain(where, table, row.uri());
             String name = row.id().map(id -> chosen(where, id)).orElse(video.name());
@@ -138,7 +124,7 @@ final class ManifestReader {
             Optional<String> prompts = row.prompts().map(path -> uri(where, table, path));
             sink.accept(new Found(
                     name, video.uri(), video.depth(), row.id().isPresent(), Optional.empty(), choice, prompts));
-        });
+        }
         return !entries.isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.flowcut.activities.video.input;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.image.OmeSet;
@@ -12,12 +11,9 @@ import java.util.Set;
 /** Lets the files of an OME set count as one video, for which the first that is met stands. */
 final class StackSets {
     private final FileSystem files;
+    private final Set<Location> others = new HashSet<>();
 
-    /** The URIs of the files that belong to the videos so far. */
-    private final Set<String> others;
-
-    StackSets(FileSystem files, Checkpoint checkpoint) {
-        others = checkpoint.once(HashSet::new);
+    StackSets(FileSystem files) {
         this.files = files;
     }
 
@@ -31,16 +27,16 @@ final class StackSets {
                 : Optional.empty();
         set.map(OmeSet::otherFiles)
                 .orElse(Set.of())
-                .forEach(name -> others.add(video.parent().resolve(name).uri()));
+                .forEach(name -> others.add(video.parent().resolve(name)));
         // A TIFF file that has the metadata may be the video of another position.
         set.flatMap(OmeSet::metadataFile)
                 .filter(name -> !Tiff.isNamedLikeOne(name))
-                .ifPresent(name -> others.add(video.parent().resolve(name).uri()));
+                .ifPresent(name -> others.add(video.parent().resolve(name)));
         return true;
     }
 
     /** Whether a file belongs to a video that was met. */
     boolean has(Location file) {
-        return others.contains(file.uri());
+        return others.contains(file);
     }
 }

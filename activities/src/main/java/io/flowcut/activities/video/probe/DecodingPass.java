@@ -1,11 +1,10 @@
 package io.flowcut.activities.video.probe;
 
+import com.google.common.primitives.Longs;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.FileCursor;
-import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.VideoDecoder;
+import io.flowcut.activities.video.probe.SectionDecoder.Section;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes all frames of a video file once, notes their time stamps, and shows them to a survey. It stores each {@linkplain Survey#SECTION section}, and begins after those that an
@@ -22,44 +20,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class DecodingPass {
     private final VideoDecoder first;
-    private final FrameSize size;
-    private final Orientation orientation;
     private final Optional<Survey> survey;
-    private final StoredSections<Section> sections;
+    private final ProbeCache cache;
     private final StepProgress progress;
+    private final StepProgress decoded;
+    private final SectionDecoder sections;
 
-    private long[] timestamps = new long[1024];
+    private long[] timestamps = new long[0];
     private final BitSet keyFrames = new BitSet();
     private List<String> warnings = new ArrayList<>();
     private int frames;
     private boolean damaged;
 
-    /**
-     * @param after the time stamp of the frame before it; 0 for the first section
-     * @param keyFrames of the section, counted from its first frame
-     * @param warnings of all frames so far, like {@code damaged}
-     */
-    record Section(
-            long after,
-            long[] timestamps,
-            int[] keyFrames,
-            List<String> warnings,
-            boolean damaged,
-            Survey.@Nullable Section survey) {}
-
     /** @param first holds the first frame */
     DecodingPass(VideoDecoder first, Optional<Survey> survey, ProbeCache cache, StepProgress progress) {
         this.first = first;
-        size = first.size();
-        orientation = first.orientation();
         this.survey = survey;
-        this.progress = progress.counting(
+        this.cache = cache;
+        this.progress = progress;
+        decoded = progress.counting(
                 "frames decoded", Math.max(0, first.container().declaredFrames()));
-        sections = sections(cache, survey.isPresent(), progress);
-    }
-
-    static StoredSections<Section> sections(ProbeCache cache, boolean surveyed, StepProgress progress) {
-        return new StoredSections<>(cache, "decoded " + surveyed, Section.class, progress);
+        sections = new SectionDecoder(first.size(), first.orientation(), survey.isPresent(), decoded);
     }
 
     /**
@@ -69,9 +50,9 @@ final class DecodingPass {
     FileProbe.Frames process(String file, Supplier<VideoDecoder> opener) {
         long declared = first.container().declaredFrames();
         if (declared <= 0 || declared > Survey.SECTION) {
-            sections.restore(this::restore);
+            addStoredSections();
         }
-        long lost = frames == 0 ? decode(first) : resume(file, opener);
+        long lost = frames == 0 ? decode(first, 0) : resume(file, opener);
         if (lost > 0) {
             warnings.add(FileProbe.DAMAGED + lost + " packets could not be decoded");
         }
@@ -86,21 +67,27 @@ final class DecodingPass {
                 Arrays.copyOf(timestamps, frames), keyFrames.stream().toArray(), warnings);
     }
 
-    private boolean restore(Section section) {
-        // A section that was decoded by itself knows nothing of what is wrong with the frames before.
-        boolean follows = section.after == (frames == 0 ? 0 : timestamps[frames - 1])
-                && section.warnings.containsAll(warnings)
-                && (section.damaged || !damaged);
-        if (!follows) {
-            return false;
+    private void addStoredSections() {
+        for (int number = 0; ; number++) {
+            Optional<Section> stored = cache.find(SectionDecoder.part(number, survey.isPresent()), Section.class)
+                    .filter(this::follows);
+            if (stored.isEmpty()) {
+                return;
+            }
+            add(stored.get());
+            decoded.finished(frames);
         }
-        Arrays.stream(section.keyFrames).forEach(key -> keyFrames.set(frames + key));
-        Arrays.stream(section.timestamps).forEach(this::add);
-        warnings = new ArrayList<>(section.warnings);
-        damaged = section.damaged;
-        survey.ifPresent(one -> one.add(Objects.requireNonNull(section.survey)));
-        progress.finished(frames);
-        return true;
+    }
+
+    /** A section that was decoded by itself knows nothing of what is wrong with the frames before. */
+    private boolean follows(Section section) {
+        return section.after() == lastTimestamp()
+                && section.warnings().containsAll(warnings)
+                && (section.damaged() || !damaged);
+    }
+
+    private long lastTimestamp() {
+        return frames == 0 ? 0 : timestamps[frames - 1];
     }
 
     /** Goes on after the last section, and returns the number of damaged packets in the file. */
@@ -109,50 +96,38 @@ final class DecodingPass {
         // What a decoder makes of damage depends on all frames before, so it must not seek then.
         int[] keys = damaged ? new int[0] : known.keyFrames();
         try (FileCursor cursor = new FileCursor(known.timestamps(), keys, known.rise(), damaged, opener)) {
-            if (!cursor.moveTo(frames - 1, /* skip= */ false, passed -> progress.finished(frames))) {
+            if (!cursor.moveTo(frames - 1, /* skip= */ false, passed -> decoded.finished(frames))) {
                 throw FlowCutException.badInput(file, "the file changed while it was read");
             }
             VideoDecoder decoder = cursor.decoder();
             // Frames that depend on those before a seek may be reported as damaged.
             long bySeeking = damaged ? 0 : decoder.damaged();
-            return (decoder.next() ? decode(decoder) : decoder.damaged()) - bySeeking;
+            return decoder.next() ? decode(decoder, bySeeking) : decoder.damaged() - bySeeking;
         }
     }
 
     /** Takes the frame that the decoder holds and all after it, and returns the number of packets that it could not decode. */
-    private long decode(VideoDecoder decoder) {
-        try (FrameConverter converter = new FrameConverter()) {
-            do {
-                if (warnings.isEmpty() && !decoder.size().equals(size)) {
-                    warnings.add("the size changes to " + decoder.size() + " at frame " + frames
-                            + "; all frames are labelled at " + size + ", the size of the first");
-                }
-                Optional<Survey.Section> surveyed = survey.flatMap(one ->
-                        one.add(SmallImage.of(decoder.frame(), size.turned(orientation), converter), orientation));
-                keyFrames.set(frames, decoder.isKeyFrame());
-                add(decoder.timestamp());
-                if (frames % Survey.SECTION == 0) {
-                    int begin = frames - Survey.SECTION;
-                    sections.keep(
-                            begin / Survey.SECTION,
-                            new Section(
-                                    begin == 0 ? 0 : timestamps[begin - 1],
-                                    Arrays.copyOfRange(timestamps, begin, frames),
-                                    keyFrames.get(begin, frames).stream().toArray(),
-                                    warnings,
-                                    decoder.damaged() > 0,
-                                    surveyed.orElse(null)));
-                }
-                progress.finished(frames);
-            } while (decoder.next());
-        }
-        return decoder.damaged();
+    private long decode(VideoDecoder decoder, long damagedBySeeking) {
+        SectionDecoder.Decoded next;
+        do {
+            next = sections.decode(
+                    decoder, new SectionDecoder.Start(frames, lastTimestamp(), warnings, damagedBySeeking));
+            if (next.hasMore()) {
+                cache.keep(SectionDecoder.part(frames / Survey.SECTION, survey.isPresent()), next.section(), progress);
+            }
+            add(next.section());
+        } while (next.hasMore());
+        return decoder.damaged() - damagedBySeeking;
     }
 
-    private void add(long timestamp) {
-        if (frames == timestamps.length) {
-            timestamps = Arrays.copyOf(timestamps, 2 * frames);
-        }
-        timestamps[frames++] = timestamp;
+    private void add(Section section) {
+        int length = section.timestamps().length;
+        Arrays.stream(section.keyFrames()).forEach(key -> keyFrames.set(frames + key));
+        timestamps = Longs.ensureCapacity(timestamps, frames + length, frames / 2);
+        System.arraycopy(section.timestamps(), 0, timestamps, frames, length);
+        frames += length;
+        warnings = new ArrayList<>(section.warnings());
+        damaged = section.damaged();
+        survey.ifPresent(one -> one.add(Objects.requireNonNull(section.survey())));
     }
 }

@@ -1,13 +1,9 @@
 package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.FileCursor;
-import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,36 +46,37 @@ record DividedProbe(FileProbe file) {
     }
 
     private void decode(FileProbe.Frames listed, int first, int end) {
-        StoredSections<DecodingPass.Section> stored =
-                DecodingPass.sections(file.cache(), /* surveyed= */ true, file.progress());
         for (int number = first; number < end; number++) {
-            if (stored.find(number).isEmpty()) {
-                Optional<DecodingPass.Section> section = section(listed, number * Survey.SECTION);
+            String part = SectionDecoder.part(number, /* surveyed= */ true);
+            if (file.cache().find(part, SectionDecoder.Section.class).isEmpty()) {
+                Optional<SectionDecoder.Section> section = section(listed, number * Survey.SECTION);
                 if (section.isEmpty()) {
                     return;
                 }
-                stored.keep(number, section.get());
+                file.cache().keep(part, section.get(), file.progress());
             }
         }
     }
 
     /** Empty unless its frames are whole, those of the list, and of the first frame's size. */
-    private Optional<DecodingPass.Section> section(FileProbe.Frames listed, int first) {
+    private Optional<SectionDecoder.Section> section(FileProbe.Frames listed, int first) {
         long[] timestamps = listed.timestamps();
         int end = Math.min(timestamps.length, first + Survey.SECTION);
         StepProgress decoded = file.progress().counting("frames decoded", end - first);
         try (FileCursor cursor = new FileCursor(
-                        timestamps,
-                        listed.keyFrames(),
-                        /* rising= */ true,
-                        /* damaged= */ false,
-                        file.decoders(file.bytes(), 1));
-                FrameConverter converter = new FrameConverter()) {
+                timestamps,
+                listed.keyFrames(),
+                /* rising= */ true,
+                /* damaged= */ false,
+                file.decoders(file.bytes(), 1))) {
             if (!cursor.moveTo(0, /* skip= */ false, passed -> {})) {
                 return Optional.empty();
             }
-            FrameSize size = cursor.decoder().size();
-            Orientation orientation = cursor.decoder().orientation();
+            SectionDecoder sections = new SectionDecoder(
+                    cursor.decoder().size(),
+                    cursor.decoder().orientation(),
+                    /* surveys= */ true,
+                    frames -> decoded.finished(frames - first));
             if (first > 0 && !cursor.moveTo(first, /* skip= */ false, passed -> decoded.finished(0))) {
                 return Optional.empty();
             }
@@ -87,26 +84,15 @@ record DividedProbe(FileProbe file) {
             // Frames that depend on those before a seek may be reported as damaged. The section before tells whether
             // they are.
             long bySeeking = first == 0 ? 0 : decoder.damaged();
-            SurveySection survey = new SurveySection(first);
-            BitSet keyFrames = new BitSet();
-            for (int frame = first; frame < end; frame++) {
-                if (decoder.timestamp() != timestamps[frame] || !decoder.size().equals(size)) {
-                    return Optional.empty();
-                }
-                survey.add(SmallImage.of(decoder.frame(), size.turned(orientation), converter), orientation);
-                keyFrames.set(frame - first, decoder.isKeyFrame());
-                if (decoder.next() != (frame + 1 < timestamps.length) || decoder.damaged() > bySeeking) {
-                    return Optional.empty();
-                }
-                decoded.finished(frame + 1 - first);
-            }
-            return Optional.of(new DecodingPass.Section(
-                    first == 0 ? 0 : timestamps[first - 1],
-                    Arrays.copyOfRange(timestamps, first, end),
-                    keyFrames.stream().toArray(),
-                    List.of(),
-                    /* damaged= */ false,
-                    survey.finish()));
+            long after = first == 0 ? 0 : timestamps[first - 1];
+            SectionDecoder.Decoded found =
+                    sections.decode(decoder, new SectionDecoder.Start(first, after, List.of(), bySeeking));
+            SectionDecoder.Section section = found.section();
+            boolean asListed = Arrays.equals(section.timestamps(), Arrays.copyOfRange(timestamps, first, end))
+                    && found.hasMore() == (end < timestamps.length);
+            return asListed && !section.damaged() && section.warnings().isEmpty()
+                    ? Optional.of(section)
+                    : Optional.empty();
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
@@ -42,6 +40,7 @@ public record FileProbe(
     public static final String DAMAGED = "the file is damaged: ";
 
     private static final int THREADS = 2;
+    private static final String PACKETS = "listed packets";
 
     /** What is done to find the frames. */
     enum Effort {
@@ -160,22 +159,20 @@ public record FileProbe(
     private Optional<Frames> list(VideoBytes bytes, VideoDecoder decoder) {
         long declared = decoder.container().declaredFrames();
         boolean mayBeLong = declared <= 0 || declared > Survey.SECTION;
-        boolean resumes = mayBeLong && cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE;
-        try (PacketListing listing = new PacketListing(() -> container(bytes), decoder.timestamp())) {
-            return Optional.of(Checkpoint.remembered(
-                            cache.store(), packetsKey(), resumes, Frames.class, progress, listing::process))
-                    .filter(frames -> frames.timestamps().length > 0);
-        }
+        Supplier<Frames> listing = () -> {
+            try (VideoContainer container = container(bytes)) {
+                return PacketListing.frames(container, decoder.timestamp(), progress);
+            }
+        };
+        Frames listed = mayBeLong && cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE
+                ? cache.ofFile(entry).remembered(PACKETS, Frames.class, listing)
+                : listing.get();
+        return Optional.of(listed).filter(frames -> frames.timestamps().length > 0);
     }
 
     /** What {@link #listIfLongerThan} has stored. */
     Optional<Frames> listed() {
-        return StoredJson.find(cache.store(), packetsKey(), Frames.class)
-                .filter(frames -> frames.timestamps().length > 0);
-    }
-
-    private String packetsKey() {
-        return cache.ofFile(entry).key("listed packets");
+        return cache.ofFile(entry).find(PACKETS, Frames.class).filter(frames -> frames.timestamps().length > 0);
     }
 
     /** The times of the frames where their stamps are none, as {@link VideoIndex.File} has them. */
@@ -205,7 +202,7 @@ public record FileProbe(
     /** Computes and stores the digest, unless it is stored. Empty for a small file, where that would cost more requests than it saves. */
     Optional<String> rememberedDigest() {
         return entry.size() > VideoBytes.LARGEST_COPY
-                ? Optional.of(new FileDigest(storage, entry, cache.ofFile(entry), progress).find())
+                ? Optional.of(cache.digest(storage.files(), entry, progress))
                 : Optional.empty();
     }
 

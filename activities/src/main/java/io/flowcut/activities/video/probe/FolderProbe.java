@@ -1,10 +1,10 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.base.step.Checkpoint;
+import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.Calibration;
@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.apache.commons.lang3.StringUtils;
 
 /** Reads every frame of a folder once. Damaged frames are left out and named in a warning. */
@@ -63,25 +64,29 @@ final class FolderProbe {
      * @param whole whether all frames and pixels are wanted
      */
     static VideoProber.Result probe(
-            Storage storage,
-            FolderLayout.Frames chosen,
-            ProbeCache cache,
-            boolean decodes,
-            boolean whole,
-            StepProgress progress) {
-        // A resumed probe has run no constructor.
-        NativeLibraries.load();
+            Storage storage, FolderLayout.Frames chosen, boolean decodes, boolean whole, StepProgress progress) {
+
+        FolderProbe probe = new FolderProbe(decodes, whole);
         ImageDecoder decoder = new ImageDecoder();
-        int files = chosen.files().size();
-        boolean resumes = cache.settled() && files >= Checkpoint.WORTHWHILE;
-        return Checkpoint.run(cache.store(), cache.key("folder " + decodes), resumes, progress, checkpoint -> {
-            FolderProbe finished = checkpoint.loop(
-                    "frames read",
-                    files,
-                    () -> new FolderProbe(decodes, whole),
-                    (probe, position) -> probe.add(storage, decoder, chosen, position));
-            return finished.result(storage, chosen, progress);
-        });
+        List<FileSystem.Entry> files = chosen.files();
+        StepProgress read = progress.counting("frames read", files.size());
+        try (ReadAhead<byte[]> contents = readAhead(storage, files)) {
+            for (int position = 0; position < files.size(); position++) {
+                probe.add(contents, decoder, chosen, position);
+                read.finished(position + 1);
+            }
+        }
+        return probe.result(storage, chosen, progress);
+    }
+
+    /** In S3, waiting for one frame after the other would take far longer than decoding them. */
+    private static ReadAhead<byte[]> readAhead(Storage storage, List<FileSystem.Entry> files) {
+        long largest = files.stream().mapToLong(FileSystem.Entry::size).max().orElse(0);
+        int atATime = files.get(0).location().path().isPresent() ? 1 : Parallel.filesInMemory(largest);
+        LongFunction<byte[]> content = position -> position < files.size()
+                ? FolderFrames.read(storage, files.get((int) position).location())
+                : new byte[0];
+        return new ReadAhead<>("frames", content, /* stride= */ 1, atATime, atATime);
     }
 
     private VideoProber.Result result(Storage storage, FolderLayout.Frames chosen, StepProgress progress) {
@@ -123,13 +128,13 @@ final class FolderProbe {
                 index.digest(), size, index, warnings, Optional.empty(), survey, calibration.pixelSize());
     }
 
-    private void add(Storage storage, ImageDecoder decoder, FolderLayout.Frames chosen, int position) {
+    private void add(ReadAhead<byte[]> contents, ImageDecoder decoder, FolderLayout.Frames chosen, int position) {
         Location place = chosen.files().get(position).location();
         String file = place.toString();
         byte[] content;
         ImageDecoder.Seen seen;
         try {
-            content = FolderFrames.read(storage, place);
+            content = contents.get(position);
             byte[] encoded = FolderFrames.beginningWith(chosen.page(), place, content);
             seen = decoder.look(file, encoded, levels);
             boolean otherSize = !stored.isEmpty() && !stored.containsKey(seen.stored());

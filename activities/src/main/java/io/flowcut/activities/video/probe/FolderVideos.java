@@ -1,6 +1,5 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.base.step.LongListing;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -32,8 +31,7 @@ final class FolderVideos {
         this.storage = storage;
         this.folder = folder;
         this.clock = clock;
-        new LongListing(storage.files(), storage.artifacts(), progress)
-                .list(folder, entry -> found.put(entry.location().name(), entry));
+        storage.files().list(folder, entry -> found.put(entry.location().name(), entry));
     }
 
     /** @throws FlowCutException of type BadInput when there are none, one is missing, or the source leaves open which are meant */
@@ -44,7 +42,7 @@ final class FolderVideos {
             return FolderLayout.Frames.of(entries(List.of(names)));
         }
         return source.readsAsEarlier()
-                ? FolderLayout.Frames.of(entries(listing().withMasks().frames(storage, folder, progress)))
+                ? FolderLayout.Frames.of(entries(listing().withMasks().frames(storage.files(), folder, progress)))
                 : layout().choose(source.settings());
     }
 
@@ -53,7 +51,7 @@ final class FolderVideos {
     }
 
     private FolderLayout layout() {
-        return new FolderLayout(storage.files(), folder, entries(listing().frames(storage, folder, progress)));
+        return new FolderLayout(storage.files(), folder, entries(listing().frames(storage.files(), folder, progress)));
     }
 
     private List<FileSystem.Entry> entries(List<String> names) {
@@ -122,15 +120,9 @@ final class FolderVideos {
     private boolean gives(FolderLayout layout, VideoSource plane, String digest) {
         try {
             FolderLayout.Frames frames = layout.choose(plane.settings());
-            ProbeCache unused = ProbeCache.unused(storage.artifacts());
             return ProbeCache.of(storage.artifacts(), clock, frames.files(), plane.choice())
                     .digest(() -> FolderProbe.probe(
-                                    storage,
-                                    frames,
-                                    unused,
-                                    /* decodes= */ true,
-                                    /* whole= */ false,
-                                    StepProgress.UNSHOWN)
+                                    storage, frames, /* decodes= */ true, /* whole= */ false, StepProgress.UNSHOWN)
                             .digest())
                     .equals(digest);
         } catch (FlowCutException e) {

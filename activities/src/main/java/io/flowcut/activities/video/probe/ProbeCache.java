@@ -1,6 +1,8 @@
 package io.flowcut.activities.video.probe;
 
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.FileSystem.Entry;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.StoredJson;
@@ -74,12 +76,35 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
 
     /** The digest of the files, which is computed unless it is remembered. */
     String digest(Supplier<String> compute) {
-        return settled
-                ? StoredJson.computeIfAbsent(store, key("digest"), String.class, compute)
-                : StoredJson.find(store, key("digest"), String.class).orElseGet(compute);
+        return remembered("digest", String.class, compute);
     }
 
-    String key(String part) {
+    /** The SHA-256 of one of its files, likewise. */
+    String digest(FileSystem files, Entry file, StepProgress progress) {
+        return ofFile(file)
+                .digest(() -> Sha256.of(files, file.location(), progress.countingBytes("hashed", file.size())));
+    }
+
+    <T> T remembered(String part, Class<T> type, Supplier<T> compute) {
+        return settled
+                ? StoredJson.computeIfAbsent(store, key(part), type, compute)
+                : find(part, type).orElseGet(compute);
+    }
+
+    /** A part of the probe's work, such as a section of a long video, if some worker has stored it. */
+    <T> Optional<T> find(String part, Class<T> type) {
+        return StoredJson.find(store, key(part), type);
+    }
+
+    /** Stores such a part, unless the files may still be changing. */
+    void keep(String part, Object value, StepProgress progress) {
+        if (settled) {
+            StoredJson.keep(store, key(part), value);
+            progress.stored();
+        }
+    }
+
+    private String key(String part) {
         return new Sha256().text(part).text(key).hex();
     }
 }

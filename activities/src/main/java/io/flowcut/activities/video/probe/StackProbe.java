@@ -1,6 +1,5 @@
 package io.flowcut.activities.video.probe;
 
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -12,7 +11,6 @@ import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.LevelRange;
 import io.flowcut.activities.image.OmeSet;
 import io.flowcut.activities.image.Tiff;
-import io.flowcut.activities.image.TiffPages;
 import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.image.TiffStack.Page;
 import io.flowcut.activities.image.TiffStack.Position;
@@ -29,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds the frames of one channel and slice of a TIFF stack, and the levels that they use. Each channel and slice is a video with a digest of its own. */
@@ -84,8 +81,8 @@ final class StackProbe {
     VideoProber.Result probe(VideoSource source, boolean decodes) {
         FootageConfig settings = source.settings();
         try (Tiff tiff = Tiff.of(storage.files(), entry)) {
-            TiffStack inOrder = TiffStack.inFileOrder(tiff, this::listPages);
-            TiffStack stack = source.readsAsEarlier() ? inOrder : inOrder.described(beside(), this::listPages);
+            TiffStack inOrder = TiffStack.inFileOrder(tiff, this::countPage);
+            TiffStack stack = source.readsAsEarlier() ? inOrder : inOrder.described(beside(), this::countPage);
             stack.size().check(entry.location().toString());
             int channel = settings.channel();
             boolean colour = channel == 0 && stack.channels() == 1 && (stack.samples() == 3 || stack.samples() == 4);
@@ -125,15 +122,8 @@ final class StackProbe {
         }
     }
 
-    /** Which pages of a file count depends on the first page of the stack too. */
-    private TiffPages.Listing listPages(String name, long bytes, Function<Checkpoint, TiffPages.Listing> listing) {
-        // Outside an activity, this answers a question that must not write to the store.
-        if (bytes <= VideoBytes.LARGEST_COPY || progress.task().isEmpty()) {
-            return listing.apply(Checkpoint.none(progress));
-        }
-        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, List.of(entry, file(name)), Optional.empty());
-        return Checkpoint.remembered(
-                cache.store(), cache.key("pages"), cache.settled(), TiffPages.Listing.class, progress, listing);
+    private void countPage() {
+        listed.finished(0);
     }
 
     private OmeSet.Folder beside() {
@@ -218,17 +208,17 @@ final class StackProbe {
         return contents.computeIfAbsent(name, any -> {
             FileSystem.Entry file = file(name);
             ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, List.of(file), Optional.empty());
-            return new FileDigest(storage, file, cache, progress).find();
+            return cache.digest(storage.files(), file, progress);
         });
     }
 
     /** The source with the channel, the slice and the reading that give a digest; with the first ones where none does. */
     VideoSource giving(String digest, VideoSource source) {
         try (Tiff tiff = Tiff.of(storage.files(), entry)) {
-            TiffStack inOrder = TiffStack.inFileOrder(tiff, this::listPages);
+            TiffStack inOrder = TiffStack.inFileOrder(tiff, this::countPage);
             TiffStack stack;
             try {
-                stack = inOrder.described(beside(), this::listPages);
+                stack = inOrder.described(beside(), this::countPage);
             } catch (FlowCutException e) {
                 // An earlier release may have read what is refused now.
                 e.rethrowUnless(ErrorType.BAD_INPUT);

@@ -36,16 +36,18 @@ final class Survey {
 
     record Section(SurveySection.Found found, Bars.Counts bars) {}
 
-    /** Takes the next frame, which is stored in this orientation. Returns the section that ends with it, if any does. */
-    Optional<Section> add(SmallImage image, Orientation orientation) {
+    /** Takes the next frame, which is stored in this orientation. */
+    void add(SmallImage image, Orientation orientation) {
         section.add(image, orientation);
-        return section.frames() == SECTION ? endSection() : Optional.empty();
+        if (section.frames() == SECTION) {
+            endSection();
+        }
     }
 
-    private Optional<Section> endSection() {
-        Optional<Section> ended = section.frames() > 0 ? Optional.of(section.finish()) : Optional.empty();
-        ended.ifPresent(this::add);
-        return ended;
+    private void endSection() {
+        if (section.frames() > 0) {
+            add(section.finish());
+        }
     }
 
     /** Takes the next section as a whole. */

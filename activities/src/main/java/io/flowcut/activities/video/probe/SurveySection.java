@@ -1,7 +1,6 @@
 package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.base.step.Checkpoint;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.survey.Bars;
 import io.flowcut.activities.video.survey.Grey;
@@ -17,7 +16,7 @@ import org.bytedeco.opencv.global.opencv_core;
 import org.jspecify.annotations.Nullable;
 
 /** The detectors of a {@link Survey} for one section of a video. They know nothing of other sections. */
-final class SurveySection implements Checkpoint.Concurrent {
+final class SurveySection {
     private final int firstFrame;
     private @Nullable Bars bars;
     private final RepeatFinder repeats = new RepeatFinder();
@@ -72,7 +71,7 @@ final class SurveySection implements Checkpoint.Concurrent {
         List<Grey> batch = List.copyOf(waiting);
         int first = frames - batch.size();
         waiting.clear();
-        awaitBackgroundWork();
+        awaitMotion();
         motion = ForkJoinTask.adapt(() -> addMotion(first, batch)).fork();
     }
 
@@ -83,8 +82,7 @@ final class SurveySection implements Checkpoint.Concurrent {
         });
     }
 
-    @Override
-    public void awaitBackgroundWork() {
+    private void awaitMotion() {
         if (motion != null) {
             motion.join();
             motion = null;
@@ -93,7 +91,7 @@ final class SurveySection implements Checkpoint.Concurrent {
 
     Survey.Section finish() {
         beginMotion();
-        awaitBackgroundWork();
+        awaitMotion();
         BitSet distinct = new BitSet();
         Arrays.stream(repeats.finish()).forEach(distinct::set);
         Found found = new Found(

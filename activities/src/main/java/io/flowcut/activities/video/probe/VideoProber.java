@@ -125,8 +125,7 @@ public record VideoProber(Storage storage, Clock clock) {
         boolean whole = !source.settings().restricts();
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
         if (entry.folder()) {
-            Function<Boolean, Result> read =
-                    decodes -> FolderProbe.probe(storage, files, cache, decodes, whole, progress);
+            Function<Boolean, Result> read = decodes -> FolderProbe.probe(storage, files, decodes, whole, progress);
             return withView(read.apply(whole), () -> read.apply(true), selection, views);
         }
         FileProbe file = new FileProbe(storage, entry, selection, cache, progress);
@@ -161,7 +160,7 @@ public record VideoProber(Storage storage, Clock clock) {
 
     /** The number of parts that several workers can do ahead of {@link #probe}, as {@link DividedProbe} describes; 0 where there are none. */
     public int divide(VideoSource source, StepProgress progress) {
-        // A listing that is lost again and again may be of a file that cannot seek, and so never end.
+        // Where workers do not live long enough to list the packets, the probe does without, since it resumes.
         return progress.attempt() > MOST_LISTINGS
                 ? 0
                 : divisible(source, progress).map(DividedProbe::divide).orElse(0);

@@ -18,6 +18,7 @@ import io.flowcut.activities.video.probe.VideoProber.Probed;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -55,24 +56,32 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         Survey survey = new Survey();
         View view = new View(layout.starts(), layout);
         StepProgress surveyed = progress.counting("frames surveyed", view.frames());
-        var sections = new StoredSections<>(
-                cache, "surveyed " + video.frames() + " " + layout.region(), Survey.Section.class, progress);
-        if (view.frames() > Survey.SECTION) {
-            sections.restore(section -> {
-                survey.add(section);
-                surveyed.finished(survey.frames());
-                return true;
-            });
-        }
         try (FrameSource frames =
                 new ViewFrames(side -> VideoIndex.open(video, storage, side), view, WorkingFrames.REDUCED)) {
-            for (int frame = survey.frames(); frame < view.frames(); frame++) {
-                survey.add(SmallImage.of(frames.read(frame)), Orientation.AS_STORED)
-                        .ifPresent(section -> sections.keep(survey.frames() / Survey.SECTION - 1, section));
-                surveyed.finished(frame + 1);
+            while (survey.frames() < view.frames()) {
+                int first = survey.frames();
+                int end = first + Math.min(Survey.SECTION, view.frames() - first);
+                String part =
+                        "section " + first / Survey.SECTION + " surveyed " + video.frames() + " " + layout.region();
+                boolean full = end - first == Survey.SECTION;
+                Optional<Survey.Section> stored = full ? cache.find(part, Survey.Section.class) : Optional.empty();
+                Survey.Section section = stored.orElseGet(() -> survey(frames, new FrameRange(first, end), surveyed));
+                if (full && stored.isEmpty()) {
+                    cache.keep(part, section, progress);
+                }
+                survey.add(section);
             }
         }
         return survey;
+    }
+
+    private static Survey.Section survey(FrameSource frames, FrameRange range, StepProgress surveyed) {
+        SurveySection section = new SurveySection(range.first());
+        for (int frame = range.first(); frame < range.end(); frame++) {
+            section.add(SmallImage.of(frames.read(frame)), Orientation.AS_STORED);
+            surveyed.finished(frame + 1);
+        }
+        return section.finish();
     }
 
     private VideoInfo describe(VideoInfo video, VideoProber.Result whole, Survey.Found found, boolean bars) {

@@ -99,6 +99,29 @@ class ActivityHeartbeatTest {
     }
 
     @Test
+    void aCursorReachesLaterAttemptsAlsoThroughOneThatStoresNothing() {
+        DataConverter converter = DefaultDataConverter.STANDARD_INSTANCE;
+        Optional<Object> last = Optional.empty();
+        List<String> found = new ArrayList<>();
+        for (int number = 1; number <= 3; number++) {
+            List<Object> sent = new CopyOnWriteArrayList<>();
+            try (ActivityHeartbeat heartbeat = new ActivityHeartbeat(attempt(number, last, sent))) {
+                found.add(heartbeat.cursor().orElse("none"));
+                if (number == 1) {
+                    heartbeat.storedUpTo("page 7");
+                }
+                heartbeat.counting("files moved", 9).finished(3);
+            }
+            Optional<Payloads> heard = converter.toPayloads(sent.get(sent.size() - 1));
+            assertThat(converter.fromPayloads(0, heard, Work.class, Work.class))
+                    .isEqualTo(new Work("files moved", 3, 9));
+            last = Optional.of(converter.fromPayloads(0, heard, Object.class, Object.class));
+        }
+
+        assertThat(found).containsExactly("none", "page 7", "page 7");
+    }
+
+    @Test
     void tellsCancellationFromEverythingElseThatEndsAnAttempt() {
         assertStops(new ActivityCanceledException(), StepStoppedException.Reason.CANCELLED);
         assertStops(new ActivityWorkerShutdownException(), StepStoppedException.Reason.DRAINING);

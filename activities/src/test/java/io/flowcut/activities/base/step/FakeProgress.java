@@ -30,9 +30,4 @@ public final class FakeProgress implements StepProgress {
     public int attempt() {
         return attempt;
     }
-
-    @Override
-    public String task() {
-        return "task";
-    }
 }

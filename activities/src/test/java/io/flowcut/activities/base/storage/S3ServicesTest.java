@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,7 +95,7 @@ class S3ServicesTest {
 
     @Test
     @Tag("slow")
-    void publishingResumesWhereETagsAreNoDigestsAndNoticesWhatChangedMeanwhile() throws Exception {
+    void publishingGoesOnAtItsCursorWhereETagsAreNoDigests() throws Exception {
         int all = S3Files.PAGE + 3;
         AtomicInteger copied = new AtomicInteger();
         try (FaultyProxy kms = withOtherETagsInStaging();
@@ -103,18 +104,35 @@ class S3ServicesTest {
                     ROOT,
                     IntStream.range(0, all).boxed().toList(),
                     i -> write(files, "staging/masks/" + i + ".png", "new"));
-            Consumer<Runnable> publish =
-                    moved -> files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), moved);
-            assertThatThrownBy(() -> publish.accept(() -> {
-                        if (copied.incrementAndGet() > S3Files.PAGE) {
-                            throw new CancellationException();
-                        }
-                    }))
-                    .isInstanceOf(CancellationException.class);
+            write(files, "masks/earlier.png", "old");
+            Consumer<FileSystem.Moves> publish =
+                    moves -> files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), moves);
+            FileSystem.Moves lostAfterAPage = new FileSystem.Moves() {
+                private Optional<String> cursor = Optional.empty();
+
+                @Override
+                public void moved() {
+                    if (copied.incrementAndGet() > S3Files.PAGE) {
+                        throw new CancellationException();
+                    }
+                }
+
+                @Override
+                public void finishedUpTo(String source) {
+                    cursor = Optional.of(source);
+                }
+
+                @Override
+                public Optional<String> finished() {
+                    return cursor;
+                }
+            };
+            assertThatThrownBy(() -> publish.accept(lostAfterAPage)).isInstanceOf(CancellationException.class);
 
             copied.set(0);
-            publish.accept(copied::incrementAndGet);
+            publish.accept(lostAfterAPage);
             assertThat(copied).hasValue(3);
+            assertThat(server.keys("job/masks/")).hasSize(all).doesNotContain("job/masks/earlier.png");
 
             write(files, "masks/0.png", "odd");
             publish.accept(() -> {});

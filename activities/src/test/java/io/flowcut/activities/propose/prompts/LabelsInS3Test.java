@@ -18,8 +18,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -34,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many label files in S3 are read in parallel, with signs of life, and from where the last attempt ended. */
+/** Many label files in S3 are read in parallel, with signs of life. */
 class LabelsInS3Test {
     private static final String BOX = "1 0.25 0.2 0.25 0.2\n";
 
@@ -122,8 +120,8 @@ class LabelsInS3Test {
 
     @Test
     @Tag("slow")
-    void anAttemptOnAnotherWorkerGoesOnWhereTheLastOneWasStopped() throws IOException {
-        int files = 3000;
+    void manyFilesAreFetchedOnceAndSideBySideAndAStopEndsThat() throws IOException {
+        int files = 200;
         put("set/gate_0.txt", BOX);
         for (int i = 1; i < files; i++) {
             put("set/yard_" + i + ".txt", "");
@@ -136,13 +134,9 @@ class LabelsInS3Test {
 
         assertThatThrownBy(() -> read("set", preempted)).isInstanceOf(StepStoppedException.class);
         assertThat(opened.size()).isBetween(1, files - 1);
+        opened.clear();
         assertThat(job.objects(read("set", any -> {}))).containsExactly("0: 0 class-1 10,6 20x12");
         assertThat(opened).hasSize(files).doesNotHaveDuplicates();
         assertThat(threads.size()).isGreaterThan(8);
-
-        put("set/gate_0.txt", BOX.replace("1 ", "2 "));
-        Files.setLastModifiedTime(server.file("set/gate_0.txt"), FileTime.from(Instant.EPOCH));
-        assertThat(job.objects(read("set", any -> {}))).containsExactly("0: 0 class-2 10,6 20x12");
-        assertThat(opened.size()).isBetween(files + 1, 2 * files - 1);
     }
 }

@@ -3,10 +3,7 @@ package io.flowcut.activities.propose.prompts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.base.step.Preemptions;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.S3Server;
@@ -406,31 +403,5 @@ class PromptReaderTest {
         assertThat(objects(job.read("yolo", "auto", "", List.of(), job.video("golf_2"), job.video("golf"))
                         .get(1)))
                 .containsExactly("0: 0 class-0 10,6 20x12");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"sets of prompts", "videos given", "folders of frames"})
-    void promptsAndTheirSummariesAreTheSameWhereverTheirWorkerIsReplaced(String work) {
-        job.file("yolo/gate_stilla.txt", "0 0.25 0.2 0.25 0.2\n");
-        job.file("yolo/yard_stillb.txt", "0 0.75 0.2 0.25 0.2\n");
-        job.file("yolo/shed_stillb.txt", "0 0.75 0.2 0.25 0.2\n");
-        String shared = folder.resolve("yolo").toString();
-        Map<String, String> paths = Map.of(
-                "gate",
-                shared,
-                "yard",
-                shared,
-                "road",
-                job.file("mot/road.txt", MOT).toString());
-        List<VideoSource> videos = List.of(job.video("gate"), job.video("yard"), job.video("road"));
-        Function<StepProgress, Map.Entry<List<VideoSource>, List<LabelSummary>>> read = progress -> {
-            PromptReader reader = new PromptReader(job.storage, PipelineConfig.DEFAULT, List.of(), progress);
-            return Map.entry(reader.process(videos, paths), reader.summaries());
-        };
-
-        var resumed = Preemptions.surviveEach(work, read);
-
-        assertThat(resumed).isEqualTo(read.apply(done -> {}));
-        assertThat(resumed.getValue()).map(LabelSummary::objects).containsExactly(2L, 3L);
     }
 }

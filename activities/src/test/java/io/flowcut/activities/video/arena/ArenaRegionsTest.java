@@ -2,8 +2,6 @@ package io.flowcut.activities.video.arena;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.base.step.Preemptions;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -16,14 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ArenaRegionsTest {
     @Test
-    void workersThatEachLiveForOneVideoGiveTheSameRegions(@TempDir Path folder) throws IOException {
+    void eachVideoGetsTheRegionsOfTheFile(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("arena.yaml"), "all:\n  size: 96x64\n  regions:\n    dish: 40,30,20\n");
         FootageConfig footage = Settings.with(FootageConfig.DEFAULT, Map.of("region", file.toString()));
@@ -31,11 +28,8 @@ class ArenaRegionsTest {
                 .map(id -> new VideoSource(id, "file:/" + id, Optional.empty()).with(footage))
                 .toList();
         Storage storage = new LocalStorage(new MemoryStore());
-        Function<StepProgress, List<VideoSource>> apply =
-                progress -> new ArenaRegions(storage, footage).apply(videos, progress);
 
-        assertThat(Preemptions.survive(1, apply))
-                .isEqualTo(apply.apply(done -> {}))
+        assertThat(new ArenaRegions(storage, footage).apply(videos, done -> {}))
                 .hasSize(3)
                 .allSatisfy(video ->
                         assertThat(video.choice().orElseThrow().masks()).containsOnlyKeys("dish of arena.yaml"));

@@ -3,8 +3,6 @@ package io.flowcut.activities.video.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.base.step.Preemptions;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputFolder;
@@ -86,7 +84,7 @@ class FolderScanTest {
     }
 
     @Test
-    void workersThatEachLookAtOneEntryFindTheSameVideos() throws Exception {
+    void listsTablesAndManyFoldersAreSearchedTogether() throws Exception {
         for (int number = 0; number < 40; number++) {
             frame("in/day/" + number + "/0.png");
         }
@@ -104,10 +102,9 @@ class FolderScanTest {
                 .map(name -> folder.resolve(name).toString())
                 .toList();
         Storage storage = new LocalStorage(new MemoryStore());
-        Function<StepProgress, List<VideoSource>> search = progress ->
-                new InputResolver(storage, FootageConfig.DEFAULT).resolve(inputs, new KnownVideos(), progress);
 
-        assertThat(Preemptions.survive(1, search)).hasSize(47).isEqualTo(search.apply(done -> {}));
+        assertThat(new InputResolver(storage, FootageConfig.DEFAULT).resolve(inputs, new KnownVideos(), done -> {}))
+                .hasSize(47);
     }
 
     @Test
@@ -131,15 +128,14 @@ class FolderScanTest {
     }
 
     @Test
-    void framesOfAnUnusualKindAreIdentifiedByWorkersThatEachLookAtOneGroup() throws IOException {
+    void manyFramesOfAnUnusualKindAreIdentifiedInTheirOrder() throws IOException {
         for (int number = 0; number < 40; number++) {
             frame(number + ".bmp");
         }
         Storage storage = new LocalStorage(new MemoryStore());
         Location place = Location.of(folder);
 
-        List<String> frames = Preemptions.survive(
-                1, progress -> FolderListing.of(storage.files(), place).frames(storage, place, progress));
+        List<String> frames = FolderListing.of(storage.files(), place).frames(storage.files(), place, done -> {});
 
         assertThat(frames).hasSize(40).startsWith("0.bmp").endsWith("39.bmp");
     }

@@ -3,14 +3,7 @@ package io.flowcut.activities.video.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.activities.base.step.Checkpoint;
-import io.flowcut.activities.base.step.Preemptions;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -27,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,36 +115,5 @@ class ResumedProbeTest {
         assertThat(prober.divide(source, done -> {}))
                 .as("parts of a known video")
                 .isZero();
-    }
-
-    @Test
-    void aFolderOfFramesIsReadByOneWorkerAfterAnother() throws Exception {
-        for (int number = 0; number < Checkpoint.WORTHWHILE; number++) {
-            Files.write(
-                    folder.resolve(number + ".jpg"),
-                    number == 5 ? new byte[9] : ImageEncoder.jpeg(noisy(number / 2), SIDE, SIDE));
-        }
-        VideoSource source = new VideoSource("frames", folder.toUri().toString(), Optional.empty());
-        VideoProber prober = prober();
-
-        VideoInfo resumed = Preemptions.survive(301, progress -> prober.probe(source, progress));
-
-        assertThat(resumed).isEqualTo(prober().probe(source));
-        assertThat(resumed.warnings()).anyMatch(warning -> warning.contains("5.jpg"));
-    }
-
-    @Test
-    void theDigestOfALargeFileIsContinuedByAnotherWorker() throws Exception {
-        byte[] content = new byte[50_000_001];
-        new Random(1).nextBytes(content);
-        Storage storage = new LocalStorage(new MemoryStore());
-        FileSystem.Entry file = storage.files()
-                .stat(Location.of(Files.write(folder.resolve("large"), content)))
-                .orElseThrow();
-        ProbeCache cache = ProbeCache.of(storage.artifacts(), LATER, List.of(file), Optional.empty());
-
-        String digest = Preemptions.survive(1, progress -> new FileDigest(storage, file, cache, progress).find());
-
-        assertThat(digest).isEqualTo(Sha256.of(content));
     }
 }
