@@ -351,6 +351,10 @@ class ReleasedOutputTest extends CommandTest {
     void theTablesOfAStackBeginWithTheReleasedColumnsAndValues() throws IOException {
         unpackRelease("efefd03e");
         succeed("export", path("labels"), "--format", "table", "--zone", "left=0,0,50%,100%", "--out", path("today"));
+        assertTablesBeginAsReleased();
+    }
+
+    private void assertTablesBeginAsReleased() throws IOException {
         assertThat(files("today")).containsKeys(files("tables").keySet().toArray(String[]::new));
         for (String table : List.of("positions.csv", "tracks.csv")) {
             assertThat(Files.readAllLines(folder.resolve("today").resolve(table)))
@@ -409,6 +413,69 @@ class ReleasedOutputTest extends CommandTest {
                 "network.weights=" + path("model"),
                 "--set",
                 "training.steps=2");
+        assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void theTablesOfPackedLabelsKeepTheirArena() throws IOException {
+        unpackRelease("feac3180");
+        succeed("export", path("labels"), "--format", "table", "--out", path("today"));
+        assertTablesBeginAsReleased();
+    }
+
+    /** The masks of each track, in any layout. */
+    private List<JsonNode> exportedMasks(String labels) throws IOException {
+        succeed("export", path(labels), "--format", "ytvis", "--out", path("exported.json"));
+        return json("exported.json").findValues("segmentations");
+    }
+
+    @Test
+    void approvedPackedLabelsAreExportedAssembledCorrectedAndLabelledAgain() throws IOException {
+        unpackRelease("feac3180");
+        List<JsonNode> approved = exportedMasks("labels");
+        assertThat(approved)
+                .hasSize(2)
+                .allSatisfy(masks -> assertThat(masks.findValues("counts")).hasSize(24));
+        succeed("review", path("labels"), "--out", path("review"));
+        succeed("dataset", "assemble", path("labels"), "--out", path("next"), "--set", "assembly.valShare=0");
+        assertThat(trainingObjects("next")).hasSize(2 * 24);
+
+        succeed("export", path("labels"), "--format", "cvat", "--out", path("tracks.zip"));
+        try (var zip = FileSystems.newFileSystem(folder.resolve("tracks.zip"))) {
+            String xml = Files.readString(zip.getPath("annotations.xml"));
+            Files.writeString(folder.resolve("deleted.xml"), TRACK.matcher(xml).replaceFirst(""));
+        }
+        succeed("import", path("deleted.xml"), "--into", path("labels"));
+        assertThat(exportedMasks("labels")).containsExactly(approved.get(1));
+
+        succeed(
+                "label",
+                path("mice.mp4"),
+                "--layout=packed",
+                "--arena",
+                path("arena.yaml"),
+                "--count=2",
+                "--out",
+                path("labels"));
+        assertThat(exportedMasks("labels")).containsExactly(approved.get(1));
+    }
+
+    @Test
+    @Tag("slow")
+    void aSelfTrainedModelFindsItsMiceAndIsTrainedFurtherOnItsConfirmedLabels() throws IOException {
+        unpackRelease("feac3180");
+        succeed("predict", path("mice.mp4"), "--model", path("model"), "--out", path("predicted"));
+        assertThat(exportedMasks("predicted")).hasSize(2);
+
+        succeed(
+                "train",
+                "--preset=scene",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("trained"),
+                "--set=network.weights=" + path("model"),
+                "--set=training.steps=2");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
     }
 }

@@ -53,7 +53,7 @@ public final class ProgramProcess implements AutoCloseable {
 
     /** The releases that {@code .ci/run} builds, each with the variable that names its launcher. */
     public enum Release {
-        /** efefd03e. */
+        /** feac3180. */
         LAST("FLOWCUT_RELEASE"),
         /** 913ce73d, the oldest one whose workers can share a job with today's. */
         OLDEST("FLOWCUT_OLDEST_RELEASE");

@@ -11,7 +11,7 @@ import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess.Release;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
-import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.api.common.v1.Payloads;
 import io.temporal.api.history.v1.HistoryEvent;
@@ -78,7 +78,8 @@ class UpgradeTest {
             cluster.beginReleasedWorker(Release.LAST);
             assertThat(today.terminate(60)).isZero();
             cluster.jobs().resume(job);
-            awaitMessage(cluster, job, "waits for a newer worker that knows \"planVersion\"");
+            awaitMessage(
+                    cluster, job, "waits for a newer worker that knows \"planVersion " + PlanVersion.CURRENT + "\"");
             settingsThatTheReleaseRefusesWait(cluster, job);
             theReleaseFinishesADefaultJob(cluster, videos.resolve("video-0"));
 
@@ -90,11 +91,7 @@ class UpgradeTest {
 
             List<Boolean> byToday = IntStream.range(0, VIDEOS)
                     .mapToObj(i -> WorkflowIds.video(job, "video-" + i))
-                    .map(video -> client.newWorkflowStub(VideoWorkflow.class, video))
-                    .map(video -> WorkflowStub.fromTyped(video)
-                            .getResult(VideoResult.class)
-                            .plan()
-                            .isPresent())
+                    .map(this::wasMatchedByToday)
                     .toList();
             assertThat(byToday).startsWith(false, true, true);
             Path plain = folder.resolve("plain");
@@ -120,16 +117,26 @@ class UpgradeTest {
         }
     }
 
-    /** The release knows both settings, but not that they can be combined. */
+    private boolean wasMatchedByToday(String video) {
+        return client.streamHistory(video)
+                .map(HistoryEvent::getActivityTaskScheduledEventAttributes)
+                .filter(step -> step.getActivityType().getName().equals("MatchMasks"))
+                .anyMatch(step -> step.getInput()
+                        .getPayloads(0)
+                        .getData()
+                        .toStringUtf8()
+                        .contains("\"planVersion\":" + PlanVersion.CURRENT));
+    }
+
+    /** The release knows the setting, but not this value. */
     private void settingsThatTheReleaseRefusesWait(Cluster cluster, String like) throws Exception {
         ObjectNode request = payload(
                 like,
                 event -> event.getWorkflowExecutionStartedEventAttributes().getInput());
-        request.withObject("/config/fixed").put("camera", "auto").put("count", 2);
-        request.withObject("/config/prediction").put("model", "any");
-        stub("counted").start(request);
-        awaitMessage(cluster, "counted", "waits for a newer worker");
-        client.newUntypedWorkflowStub("counted").terminate("seen");
+        request.withObject("/config/fixed").put("camera", "future");
+        stub("refused").start(request);
+        awaitMessage(cluster, "refused", "waits for a newer worker");
+        client.newUntypedWorkflowStub("refused").terminate("seen");
     }
 
     private void theReleaseFinishesADefaultJob(Cluster cluster, Path video) {

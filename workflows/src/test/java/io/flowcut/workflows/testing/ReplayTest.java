@@ -45,11 +45,20 @@ class ReplayTest {
         assertReplays(name, workflowId);
         assertReplays("31aa8f7f/" + name, workflowId);
         assertReplays("efefd03e/" + name, workflowId);
+        assertReplays("feac3180/" + name, workflowId);
     }
 
-    @Test
-    void theRoundsOfASampleReplay() throws IOException {
-        assertReplays("self-train-sample", "loop");
+    @ParameterizedTest
+    @CsvSource({
+        "self-train-sample, loop",
+        "dataset-follows-workers, dataset",
+        "video-follows-workers, dataset/v0",
+        "video-divided-probe, dataset/v0",
+        "video-parts, video-parts"
+    })
+    void historiesOfLargeJobsReplayAndSoDoThoseOfTheLastRelease(String name, String workflowId) throws IOException {
+        assertReplays(name, workflowId);
+        assertReplays("feac3180/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -67,18 +76,6 @@ class ReplayTest {
     })
     void historiesOfEarlierReleasesReplay(String name, String workflowId) throws IOException {
         assertReplays(name, workflowId);
-    }
-
-    @Test
-    void aJobThatFollowsTheWorkersReplays() throws IOException {
-        assertReplays("dataset-follows-workers", "dataset");
-        assertReplays("video-follows-workers", "dataset/v0");
-        assertReplays("video-divided-probe", "dataset/v0");
-    }
-
-    @Test
-    void aVideoThatIsLabelledInPartsReplays() throws IOException {
-        assertReplays("video-parts", "video-parts");
     }
 
     private static void assertReplays(String name, String workflowId) throws IOException {
