@@ -36,7 +36,7 @@ import io.flowcut.activities.propose.prompts.PromptReader;
 import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -229,7 +229,7 @@ class ArchitectureTest {
                 // It tells what earlier releases made of the settings.
                 .and(not(simpleName("ReleasedRun")))
                 .should()
-                .dependOnClassesThat(equivalentTo(Plan.Proposer.class))
+                .dependOnClassesThat(equivalentTo(RequestedMethod.Proposer.class))
                 .check(classes);
     }
 

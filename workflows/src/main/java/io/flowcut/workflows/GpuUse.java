@@ -2,7 +2,7 @@ package io.flowcut.workflows;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.StepStats;
 import java.util.Arrays;
 import java.util.Collection;
@@ -23,7 +23,7 @@ public record GpuUse(double seconds, long frames, long lost) {
     /** The part of these steps, which ran with these settings. */
     public static GpuUse of(Collection<StepStats> steps, PipelineConfig config) {
         Set<String> onGpu = Arrays.stream(Step.values())
-                .filter(step -> config.plan().queue(step).equals(TaskQueues.GPU))
+                .filter(step -> config.method().queue(step).equals(TaskQueues.GPU))
                 .map(Step::label)
                 .collect(Collectors.toSet());
         GpuUse sum = NONE;

@@ -64,8 +64,8 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
             StepKey plain = key(STEP, video)
                     .input(digest.hex())
                     .input("at least " + config.classes().minSimilarity() + ", keep " + keepsUnnamed());
-            StepKey key = config.plan().keepsClasses() || keepsIds()
-                    ? plain.input("keep classes " + config.plan().keepsClasses() + ", ids " + keepsIds())
+            StepKey key = config.method().keepsClasses() || keepsIds()
+                    ? plain.input("keep classes " + config.method().keepsClasses() + ", ids " + keepsIds())
                     : plain;
             Optional<ArtifactRef> known = find(key);
             ArtifactRef named = known.orElseGet(() -> compute(key, video, tracks.read(), classes.classifier()));
@@ -118,7 +118,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
             Track track = found.get(i);
             Embedding embedding = embeddings.get(i);
             Optional<TrackClass> named = Optional.ofNullable(track.named())
-                    .filter(given -> config.plan().keepsClasses())
+                    .filter(given -> config.method().keepsClasses())
                     .or(() -> classifier.classify(embedding));
             if (named.isPresent() || keepsUnnamed()) {
                 // Ids stay consecutive, since a palette PNG has room for few.

@@ -76,7 +76,7 @@ public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, Ste
     }
 
     private boolean seeksAllThatMoves() {
-        return config.plan().hasOwnMethod() && !config.prediction().named();
+        return config.method().hasOwnMethod() && !config.prediction().named();
     }
 
     /** A network finds resting objects on purpose, and its scores have a scale of their own. */

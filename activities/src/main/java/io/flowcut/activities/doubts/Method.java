@@ -13,7 +13,7 @@ enum Method {
 
     /** Empty where all objects are a person's choice. */
     static Optional<Method> of(VideoInfo video, PipelineConfig config) {
-        if (config.plan().labelsGivenFramesAlone()) {
+        if (config.method().labelsGivenFramesAlone()) {
             return Optional.empty();
         }
         if (config.detector().named()) {
@@ -22,7 +22,7 @@ enum Method {
         if (config.prediction().named()) {
             return Optional.of(MODEL);
         }
-        if (!config.plan().hasOwnMethod()) {
+        if (!config.method().hasOwnMethod()) {
             return Optional.empty();
         }
         return Optional.of(video.fixedCamera().isEmpty() ? MOTION : SUBTRACTION);

@@ -12,8 +12,8 @@ import io.flowcut.activities.shots.TokensStep;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.ChunkActivities;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.ChunkRequest;
@@ -35,7 +35,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
     FlowDone estimateFlow(ChunkRequest chunk, StepProgress progress) {
         VideoInfo video = chunk.video();
         FrameRange frames = chunk.frames();
-        Plan plan = chunk.config().plan();
+        RequestedMethod method = chunk.config().method();
         VideoWork work = VideoWork.of(video, chunk.config(), networks);
         VideoKeys keys = work.keys();
         String queue = TaskQueues.scratch(host.scratch().id());
@@ -49,7 +49,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
                 () -> networks.flow(work.planner().flow()));
         Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
         Optional<ObjectnessNetwork> objectness =
-                plan.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
+                method.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
         Supplier<TokensStep> describing = () -> new TokensStep(
                 video, frames, pairing, host.videos().apply(video), Records.open(host.scratch(), flow), objectness);
         StepStats stats = host.runner().run(flow, frames, estimating, host.scratch(), progress);

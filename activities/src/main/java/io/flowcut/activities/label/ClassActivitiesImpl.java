@@ -11,7 +11,7 @@ import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassesConfig;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.flowcut.workflows.video.StepStats;
@@ -63,7 +63,7 @@ public final class ClassActivitiesImpl implements ClassActivities {
                 int frames = info.view().frames();
                 int reused = request.video().trackCount() > 0 && tracks.areStored() ? frames : 0;
                 tracks.compute(() -> videos.apply(info), progress.tally("frames and batches of tracks embedded"));
-                return new StepStats(Plan.Step.EMBEDDINGS.label(), frames - reused, reused, time.seconds());
+                return new StepStats(RequestedMethod.Step.EMBEDDINGS.label(), frames - reused, reused, time.seconds());
             }
         });
     }

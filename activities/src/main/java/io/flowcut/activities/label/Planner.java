@@ -10,7 +10,7 @@ import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoPlan.Scope;
@@ -54,7 +54,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
             matched.add(Step.CRF.label());
         }
         stages.add(shared(Step.MATCHING, Scope.VIDEO, matched));
-        if (config.plan().namesTracks()) {
+        if (config.method().namesTracks()) {
             stages.add(shared(Step.EMBEDDINGS, Scope.VIDEO, List.of(Step.MATCHING.label())));
             stages.add(shared(Step.CLASSES, Scope.VIDEO, List.of(Step.MATCHING.label(), Step.EMBEDDINGS.label())));
         }
@@ -68,7 +68,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
     }
 
     private VideoPlan.Stage shared(Step step, Scope scope, List<String> inputs) {
-        return new VideoPlan.Stage(step.label(), scope, config.plan().queue(step), inputs, List.of());
+        return new VideoPlan.Stage(step.label(), scope, config.method().queue(step), inputs, List.of());
     }
 
     private List<VideoPlan.Stage> declared(Predicate<Stage> wanted) {
@@ -89,7 +89,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
     private VideoPlan.Stage objects() {
         String name = Step.OBJECTS.label();
         List<String> inputs = hasFlow() ? List.of(Step.FLOW.label(), Step.TOKENS.label()) : List.of();
-        return new VideoPlan.Stage(name, Scope.VIDEO, config.plan().queue(Step.OBJECTS), inputs, owners(name));
+        return new VideoPlan.Stage(name, Scope.VIDEO, config.method().queue(Step.OBJECTS), inputs, owners(name));
     }
 
     private List<String> owners(String stage) {
@@ -153,7 +153,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
 
     private Stream<? extends Record> sharedSettings(Step step) {
         return switch (step) {
-            case PROBE -> Stream.of(config.plan().footage(config.footage()));
+            case PROBE -> Stream.of(config.method().footage(config.footage()));
             case FLOW -> Stream.of(flow());
             case CRF -> segmenters().flatMap(segmenter -> segmenter.settings().stream());
             case MATCHING ->

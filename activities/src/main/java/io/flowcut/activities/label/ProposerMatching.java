@@ -19,7 +19,7 @@ import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ClassNames;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
@@ -47,7 +47,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                 ? Optional.of(revising.revision().of(work.keys(), host, progress))
                 : Optional.empty();
         List<Proposer> proposers = revision.isPresent() ? all.subList(1, all.size()) : all;
-        Plan plan = work.keys().config().plan();
+        RequestedMethod method = work.keys().config().method();
         List<Integer> shots = new Shots(host.store(), work.keys()).starts();
         List<MatchingResult> parts =
                 proposers.stream().map(proposer -> match(proposer, shots)).toList();
@@ -59,11 +59,11 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         video,
                         parts,
                         shots,
-                        plan.config().matching(),
-                        plan.proposers() + " " + TrackCombination.VERSION
+                        method.config().matching(),
+                        method.proposers() + " " + TrackCombination.VERSION
                                 + revision.map(Role.Revision::identity).orElse(""),
                         (found, spill) -> {
-                            List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, plan, spill);
+                            List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, method, spill);
                             return revision.map(one -> one.change().apply(tracks, spill))
                                     .orElse(tracks);
                         },
@@ -103,7 +103,8 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
     }
 
     /** A weaker proposer first meets its neighbour in the order, so that prompts see all that the others found together. */
-    private List<Track> combine(List<List<Track>> found, List<Proposer> proposers, Plan plan, MaskSpill spill) {
+    private List<Track> combine(
+            List<List<Track>> found, List<Proposer> proposers, RequestedMethod method, MaskSpill spill) {
         StepProgress frames = progress.tally("frames combined");
         Runnable alive = () -> frames.finished(0);
         List<List<Track>> all = new ArrayList<>(found);
@@ -116,7 +117,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
             List<Track> weak = admitted(tracks, stronger);
             TrackCombination.Masks preferred = stronger.tracking().prompts()
                     ? TrackCombination.Masks.FIXED
-                    : plan.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
+                    : method.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
             tracks = stronger.role() instanceof Role.NeedsEvidence
                     ? new CrossCheck(all.get(i), spill, alive).process(weak)
                     : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);

@@ -17,7 +17,7 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.DeclaredStage;
 import io.flowcut.workflows.video.FrameRange;

@@ -5,8 +5,8 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.flowcut.workflows.video.FrameRange;
@@ -32,7 +32,7 @@ public record VideoPredictor(Host host, Networks networks, VideoProber prober, P
     }
 
     public VideoInfo probe(VideoSource source, StepProgress progress) {
-        return prober.probe(source.with(config.plan().footage(source.settings())), progress);
+        return prober.probe(source.with(config.method().footage(source.settings())), progress);
     }
 
     public VideoResult process(VideoInfo video, StepProgress progress) {

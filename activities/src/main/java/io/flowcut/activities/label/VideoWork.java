@@ -11,7 +11,7 @@ import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -36,7 +36,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
         if (!planner.hasFlow()) {
             return new VideoWork(new VideoKeys(view, config, "", "", planner.hasShots()), planner, List.of());
         }
-        List<ModelUse> shipped = config.plan().usesObjectness()
+        List<ModelUse> shipped = config.method().usesObjectness()
                 ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
                 : List.of();
         try (FlowEstimator estimator = networks.flow(planner.flow())) {

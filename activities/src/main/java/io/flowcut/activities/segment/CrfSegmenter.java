@@ -51,7 +51,7 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
         CrfConfig settings = grid == Grid.FINE ? narrowed(config.crf()) : config.crf();
         CrfSegmenter crf = new CrfSegmenter(grid, settings, config.outline());
         String sam = config.outline().model();
-        return config.plan().samTracks()
+        return config.method().samTracks()
                 ? new SamTrackingSegmenter(crf, sam, KeyFrameSegmenter.lazily(runtime, sam), tracking, runtime)
                 : crf;
     }

@@ -4,7 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.util.List;
@@ -42,6 +42,6 @@ public enum FinalMasks implements Segmenter {
 
     @Override
     public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
-        return new StepStats(Plan.Step.CRF.label(), 0, chunk.size(), 0);
+        return new StepStats(RequestedMethod.Step.CRF.label(), 0, chunk.size(), 0);
     }
 }

@@ -20,7 +20,7 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.config.OutlineConfig;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
@@ -102,7 +102,7 @@ public record KeyFrameSegmenter(
     @Override
     public StepKey key(Proposals proposals, FrameRange chunk) {
         String detections = proposals.objects().apply(chunk).hex();
-        StepKey key = StepKey.of(Plan.Step.CRF.label(), VERSION)
+        StepKey key = StepKey.of(RequestedMethod.Step.CRF.label(), VERSION)
                 .input("key frames")
                 .input(detections)
                 .input(identity());

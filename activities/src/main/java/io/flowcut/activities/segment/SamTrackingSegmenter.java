@@ -31,7 +31,7 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;

@@ -67,7 +67,7 @@ public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator
 
     /** The frames whose masks one activity makes, in order: chunks, or the longer windows through which SAM tracks. */
     public List<FrameRange> windows() {
-        return cut(config.plan().windows(video.frames()));
+        return cut(config.method().windows(video.frames()));
     }
 
     /** The frames that one activity of a stage by parts works on, in order. */

@@ -102,7 +102,7 @@ final class AblateCommand extends BaseCommand {
         for (String name : names) {
             Path folder = out.toAbsolutePath().normalize().resolve(name);
             List<String> assignments = new ArrayList<>(List.of("storage.uri=" + folder.resolveSibling("artifacts")));
-            if (given.pipeline().plan().choosesForEachShot()) {
+            if (given.pipeline().method().choosesForEachShot()) {
                 // Else the full variant of a fixed camera would have another method than the others.
                 assignments.add("fixed.camera=never");
             }

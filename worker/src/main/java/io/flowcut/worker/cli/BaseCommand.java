@@ -134,7 +134,7 @@ abstract class BaseCommand implements Callable<Integer> {
 
     /** Whether a model is to be learned first. With the option and a given model, that job refuses the two. */
     final boolean learns(FlowCutConfig config) {
-        return config.pipeline().plan().labelsGivenFramesAlone() || isGiven("--learn-from");
+        return config.pipeline().method().labelsGivenFramesAlone() || isGiven("--learn-from");
     }
 
     final void note(String line) {

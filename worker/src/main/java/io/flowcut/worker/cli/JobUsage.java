@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
@@ -50,7 +50,7 @@ record JobUsage(double requests, double activities, double events) {
     static JobUsage ofVideo(VideoPlan plan, PipelineConfig config, int frames, int distinct) {
         int chunks = config.chunk().chunks(distinct);
         int parts = config.chunk().parts(distinct).chunks(distinct);
-        int windows = config.plan().windows(distinct).chunks(distinct);
+        int windows = config.method().windows(distinct).chunks(distinct);
         long further = plan.stages(Scope.VIDEO).stream()
                 .filter(stage -> OF_EVERY_VIDEO.stream().noneMatch(stage::is))
                 .count();

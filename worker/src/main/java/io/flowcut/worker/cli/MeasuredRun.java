@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoPlan;

@@ -196,7 +196,7 @@ final class PlanCommand extends BaseCommand {
             }
         }
         Map<String, Object> asGiven = ConfigSchema.values(given);
-        String proposer = given.pipeline().plan().proposersInWords();
+        String proposer = given.pipeline().method().proposersInWords();
         printf(
                 "objects are proposed by %s, with %s masks%n",
                 proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");

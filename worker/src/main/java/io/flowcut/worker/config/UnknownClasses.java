@@ -25,7 +25,7 @@ public final class UnknownClasses {
         DetectorConfig detector = given.pipeline().detector();
         ClassesConfig classes = given.pipeline().classes();
         if (!detector.named()
-                || given.pipeline().plan().hasOwnMethod()
+                || given.pipeline().method().hasOwnMethod()
                 || classes.names().isEmpty()) {
             return given;
         }

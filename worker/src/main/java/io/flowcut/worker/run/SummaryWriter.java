@@ -196,7 +196,7 @@ final class SummaryWriter {
 
     private List<FrameRange> givenCompletely(VideoInfo video) {
         PipelineConfig pipeline = config.pipeline();
-        return pipeline.plan().labelsGivenFramesAlone() && !pipeline.prompts().addMissing()
+        return pipeline.method().labelsGivenFramesAlone() && !pipeline.prompts().addMissing()
                 ? Proposers.completeFrames(video, storage.artifacts(), outputs.progress())
                 : List.of();
     }
@@ -225,7 +225,7 @@ final class SummaryWriter {
     private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled, DoubtRanking doubts) {
         List<String> warnings = new ArrayList<>(result.warnings());
         // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
-        if (!config.pipeline().plan().labelsGivenFramesAlone() && 2 * result.masks() < result.frames()) {
+        if (!config.pipeline().method().labelsGivenFramesAlone() && 2 * result.masks() < result.frames()) {
             long idle = Streams.stream(labelled)
                     .mapToLong(video -> video.info().footage().idleFrames())
                     .sum();

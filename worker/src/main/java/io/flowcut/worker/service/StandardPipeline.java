@@ -118,7 +118,7 @@ public class StandardPipeline implements Pipeline {
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
         Consumer<PipelineConfig> check = run -> {
             checkModels(run, networks);
-            if (run.plan().namesTracks()) {
+            if (run.method().namesTracks()) {
                 checkEncoder(encoders.apply(run.classes()), runtime);
             }
         };
@@ -140,7 +140,7 @@ public class StandardPipeline implements Pipeline {
     /** Checks that the models of a run are there and that their engines have a device, and logs what will run where. */
     private static void checkModels(PipelineConfig run, Networks networks) {
         ModelRuntime runtime = networks.runtime();
-        if (run.plan().usesObjectness()) {
+        if (run.method().usesObjectness()) {
             log("objectness and fusion: on " + runtime.describe(Engines.ONNX_RUNTIME));
         }
         if (run.flow().byNetwork()) {

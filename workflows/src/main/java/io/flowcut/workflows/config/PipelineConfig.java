@@ -107,15 +107,15 @@ public record PipelineConfig(
     }
 
     /** What a run with these settings does. */
-    public Plan plan() {
-        return new Plan(this);
+    public RequestedMethod method() {
+        return new RequestedMethod(this);
     }
 
     /**
      * How the labels are made, as every output says it: what found the objects, and the network that made their masks, where one is named.
      */
     public String labelledBy() {
-        String found = plan().proposers().stream()
+        String found = method().proposers().stream()
                 .map(proposer -> switch (proposer) {
                     case PROMPTS -> PROMPTS;
                     case DETECTOR -> DETECTOR + detector.name();

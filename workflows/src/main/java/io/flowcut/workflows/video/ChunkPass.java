@@ -6,7 +6,7 @@ import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;

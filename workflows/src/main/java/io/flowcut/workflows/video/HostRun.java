@@ -6,7 +6,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.RetryPolicy;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;

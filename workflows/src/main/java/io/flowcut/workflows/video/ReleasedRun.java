@@ -1,9 +1,9 @@
 package io.flowcut.workflows.video;
 
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Proposer;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Proposer;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
 import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
@@ -29,7 +29,7 @@ final class ReleasedRun extends VideoRun {
     @Override
     VideoCheckpoint plan(VideoCheckpoint probed) {
         PipelineConfig config = request.ofVideo();
-        Plan settings = config.plan();
+        RequestedMethod settings = config.method();
         List<Stage> stages = new ArrayList<>();
         if (!settings.proposers().equals(List.of(Proposer.FIXED)) && !settings.labelsGivenFramesAlone()) {
             Stream.of(Step.FLOW, Step.TOKENS).forEach(step -> stages.add(stage(step, Scope.CHUNK)));
@@ -50,7 +50,7 @@ final class ReleasedRun extends VideoRun {
     }
 
     private Stage stage(Step step, Scope scope, String... inputs) {
-        return new Stage(step.label(), scope, request.ofVideo().plan().queue(step), List.of(inputs), List.of());
+        return new Stage(step.label(), scope, request.ofVideo().method().queue(step), List.of(inputs), List.of());
     }
 
     /** The first search could answer with the settings of a fixed camera. */

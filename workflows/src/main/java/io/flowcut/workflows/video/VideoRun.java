@@ -6,7 +6,7 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
@@ -68,7 +68,7 @@ class VideoRun {
     private VideoCheckpoint probe(PipelineConfig config) {
         workflow.enter("probe");
         VideoSource given = request.video();
-        FootageConfig footage = config.plan().footage(given.settings());
+        FootageConfig footage = config.method().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
         ActivityStubs<VideoActivities> cpu = HostRun.onCpu(config);
         boolean divided = video.planVersion() >= DIVIDES_PROBE
@@ -86,7 +86,7 @@ class VideoRun {
         // The stride of slow motion was chosen for the proposers that the settings ask for.
         FootageConfig footage = probed.info().source().settings();
         boolean again = probed.info().footage().stride() != 1
-                && !planned.config().plan().footage(footage).equals(footage);
+                && !planned.config().method().footage(footage).equals(footage);
         return (again ? probe(planned.config()) : probed).with(planned);
     }
 
@@ -138,7 +138,7 @@ class VideoRun {
         String queue = masks.get().queue();
         if (runsSam(queue)) {
             ChunkPass.Work bySam = (window, done) -> new HostRun(window, workflow, done).segment(queue);
-            return pass(state, Scope.WINDOW, config.plan()::windows, bySam);
+            return pass(state, Scope.WINDOW, config.method()::windows, bySam);
         }
         ActivityStubs<VideoActivities> refining = HostRun.stubs(VideoActivities.class, queue, config);
         return pass(state, Scope.WINDOW, length -> config.chunk(), (chunk, done) -> {

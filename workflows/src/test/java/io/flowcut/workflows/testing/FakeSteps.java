@@ -3,8 +3,8 @@ package io.flowcut.workflows.testing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
@@ -252,20 +252,20 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
 
     /** One proposer, with the stages that the settings lead to and those that a test has declared. */
     private VideoPlan plan(PipelineConfig config) {
-        Plan asked = config.plan();
+        RequestedMethod asked = config.method();
         List<Stage> stages = new ArrayList<>();
         BiConsumer<Step, Scope> add = (step, scope) -> stages.add(new Stage(
                 step.label(),
                 scope,
                 asked.queue(step),
                 step == Step.FEATURES || step == Step.NCUT ? List.of("flow") : List.of(),
-                step == Step.OBJECTS && asked.has(Plan.Proposer.MOTION) ? List.of("fake") : List.of()));
+                step == Step.OBJECTS && asked.has(RequestedMethod.Proposer.MOTION) ? List.of("fake") : List.of()));
         if (!config.fixed().forced()) {
             add.accept(Step.FLOW, Scope.CHUNK);
-            if (asked.has(Plan.Proposer.CUTS)) {
+            if (asked.has(RequestedMethod.Proposer.CUTS)) {
                 List.of(Step.FEATURES, Step.NCUT).forEach(step -> add.accept(step, Scope.CHUNK));
-            } else if (asked.has(Plan.Proposer.MODEL) || asked.has(Plan.Proposer.DETECTOR)) {
-                add.accept(asked.has(Plan.Proposer.MODEL) ? Step.PREDICT : Step.DETECT, Scope.CHUNK);
+            } else if (asked.has(RequestedMethod.Proposer.MODEL) || asked.has(RequestedMethod.Proposer.DETECTOR)) {
+                add.accept(asked.has(RequestedMethod.Proposer.MODEL) ? Step.PREDICT : Step.DETECT, Scope.CHUNK);
             }
             chunkStages.forEach(
                     own -> stages.add(new Stage(own.name(), Scope.CHUNK, own.queue(), List.of(), List.of("fake"))));

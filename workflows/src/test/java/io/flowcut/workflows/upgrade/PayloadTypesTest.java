@@ -21,7 +21,7 @@ import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -94,7 +94,7 @@ public class PayloadTypesTest {
             Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class, SelfTrainRequest.class);
 
     private static final Set<Class<?>> NO_PAYLOADS =
-            Set.of(ActivityStubs.class, StagedWorkflow.Details.class, Plan.class);
+            Set.of(ActivityStubs.class, StagedWorkflow.Details.class, RequestedMethod.class);
 
     private static final ObjectMapper JSON = JacksonJsonPayloadConverter.newDefaultObjectMapper();
 

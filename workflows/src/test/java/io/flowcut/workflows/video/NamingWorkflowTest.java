@@ -7,7 +7,7 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
@@ -62,7 +62,7 @@ class NamingWorkflowTest {
 
         @Override
         public StepStats embedTracks(NamingRequest request) {
-            return noted("embed", new StepStats(Plan.Step.EMBEDDINGS.label(), 16, 0, 2));
+            return noted("embed", new StepStats(RequestedMethod.Step.EMBEDDINGS.label(), 16, 0, 2));
         }
 
         @Override

@@ -1,12 +1,9 @@
 package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
-import io.flowcut.activities.formats.export.TableExport.MeasuredVideo;
 import io.flowcut.activities.objects.Ellipse;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.LabelledFrames;
-import java.awt.geom.Rectangle2D;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,19 +45,6 @@ final class MeasuredTrack {
 
     /** The last frame that {@link #speed} holds for. */
     private int stepEnd = -1;
-
-    /**
-     * @param order among the labelled frames
-     * @param pixels the mask's ellipse in pixels, and {@code shape} the same in the video's unit
-     */
-    record Position(int frame, int order, double time, Rle mask, double score, Ellipse pixels, Ellipse shape) {
-        /** Masks jitter by a share of their size, and small ones by some pixels. So this is half as wide and high as the box. */
-        Rectangle2D core() {
-            double width = Math.max(4, mask.box().width() / 2.0);
-            double height = Math.max(4, mask.box().height() / 2.0);
-            return new Rectangle2D.Double(pixels.x() - width / 2, pixels.y() - height / 2, width, height);
-        }
-    }
 
     MeasuredTrack(MeasuredVideo video, LabelledTrack track) {
         this.video = video;

@@ -1,7 +1,5 @@
 package io.flowcut.activities.formats.export;
 
-import io.flowcut.activities.formats.export.MeasuredTrack.Position;
-
 /**
  * Adds up the distance that an object travels. The centroid of a mask jitters, and over a long rest these steps add up to more than the walk. So
  * where the centroid stays near one place for many steps, only the straight line from its arrival to its departure counts. A slow walk is a row of

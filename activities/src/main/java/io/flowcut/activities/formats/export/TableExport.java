@@ -9,19 +9,16 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.formats.export.Calibrator.Calibration;
 import io.flowcut.activities.formats.export.LineCrossings.Line;
 import io.flowcut.activities.formats.export.ZoneVisits.Zone;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.arena.Arena;
 import io.flowcut.activities.video.arena.Figure;
 import io.flowcut.activities.video.arena.FrameRate;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.LabelledFrames;
 import java.awt.geom.Line2D;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,7 +31,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Two tables of measurements: one with a row for each track and labelled frame, track by track, and one that sums up each track. */
 final class TableExport {
@@ -53,46 +49,6 @@ final class TableExport {
     private final Map<Figure, Line2D> firstLines = new HashMap<>();
 
     private final List<FileSystem.Draft> drafts = new ArrayList<>();
-
-    /**
-     * What the tracks of a video are measured by.
-     *
-     * @param cuts the frames that begin a shot
-     * @param checked the ids of the tracks in which the masks with the score 1 are a person's
-     * @param regions those of the arena, or else those that were labelled if they are several
-     * @param regionNames those of the arena
-     */
-    record MeasuredVideo(
-            String name,
-            LabelledFrames labelled,
-            Calibration calibration,
-            Set<Integer> cuts,
-            Set<Long> checked,
-            List<Zone> zones,
-            List<Line> lines,
-            List<Rle> regions,
-            List<String> regionNames) {
-        @Nullable
-        String regionName(@Nullable Integer number) {
-            return number == null || regionNames.isEmpty() ? null : regionNames.get(number - 1);
-        }
-
-        FrameClock clock() {
-            return calibration.clock();
-        }
-
-        double across() {
-            return calibration.across();
-        }
-
-        double down() {
-            return calibration.down();
-        }
-
-        String unit() {
-            return calibration.unit();
-        }
-    }
 
     private TableExport(Export export) {
         this.export = export;

@@ -1,6 +1,5 @@
 package io.flowcut.activities.formats.export;
 
-import io.flowcut.activities.formats.export.MeasuredTrack.Position;
 import java.awt.Shape;
 import java.awt.geom.Rectangle2D;
 

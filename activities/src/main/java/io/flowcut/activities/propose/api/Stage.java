@@ -5,7 +5,7 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -51,7 +51,7 @@ public record Stage(
 
     /** A stage that has an activity of its own. */
     public static Stage of(Step step, Scope scope, PipelineConfig config, Results results, Work work) {
-        return of(step.label(), scope, config.plan().queue(step), results, work);
+        return of(step.label(), scope, config.method().queue(step), results, work);
     }
 
     public Stage after(Step... read) {

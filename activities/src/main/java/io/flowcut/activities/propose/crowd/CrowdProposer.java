@@ -22,7 +22,7 @@ import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoPlan.Scope;
@@ -40,7 +40,7 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
     /** @param other makes the proposer whose objects it adds to */
     public static Factory beside(Factory other) {
         return (config, networks) -> other.of(config, networks)
-                .filter(motion -> config.plan().usesInstanceNetwork())
+                .filter(motion -> config.method().usesInstanceNetwork())
                 .map(motion -> new CrowdProposer(
                         config, motion, networks.instances(), KeyFrameSegmenter.ofMasks(networks.runtime())));
     }

@@ -19,8 +19,8 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -50,7 +50,7 @@ public record CutProposer(
     private static final TrackingRules TRACKING = TrackingRules.EVERY_FRAME.joiningParts();
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.plan().has(Plan.Proposer.CUTS)) {
+        if (!config.method().has(RequestedMethod.Proposer.CUTS)) {
             return Optional.empty();
         }
         ModelRuntime runtime = networks.runtime();

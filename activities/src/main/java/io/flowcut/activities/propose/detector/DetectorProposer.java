@@ -20,8 +20,8 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /** Proposes what a detector finds in key frames. All its detections are stored, and the wanted ones are chosen from them. */
 public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.plan().has(Plan.Proposer.DETECTOR)) {
+        if (!config.method().has(RequestedMethod.Proposer.DETECTOR)) {
             return Optional.empty();
         }
         ModelRuntime runtime = networks.runtime();
@@ -43,7 +43,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
                 : KeyFrameSegmenter.ofBoxes(config.outline(), runtime);
         DetectorProposer proposer = new DetectorProposer(config, model, segmenter);
         ClassesConfig classes = config.classes();
-        if (config.plan().filtersDetections()
+        if (config.method().filtersDetections()
                 && classes.file().isEmpty()
                 && classes.definitions().isEmpty()) {
             // Before the job begins, the classes are known unless they are in a file.
@@ -62,7 +62,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         Stage.Results results = (keys, chunk) -> List.of(detections(keys, chunk), key(keys, chunk));
         Stage stage = Stage.of(Step.DETECT, Scope.CHUNK, config, results, this::detect)
                 .using(model.uses());
-        boolean filters = config.plan().filtersDetections();
+        boolean filters = config.method().filtersDetections();
         return List.of(filters ? stage.reading(config.detector(), config.classes()) : stage.reading(config.detector()));
     }
 
@@ -81,7 +81,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     private Optional<ArtifactRef> chosen() {
-        return config.classes().definitions().filter(any -> config.plan().filtersDetections());
+        return config.classes().definitions().filter(any -> config.method().filtersDetections());
     }
 
     private List<ClassDefinitions.Definition> wanted(ArtifactStore store) {
@@ -92,7 +92,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     private DetectionFilter filter(List<ClassDefinitions.Definition> wanted) {
         Optional<String> unknown = DetectorClasses.unknown(
                 wanted, model.card().names(), config.detector().name());
-        if (unknown.isPresent() && config.plan().proposers().size() == 1) {
+        if (unknown.isPresent() && config.method().proposers().size() == 1) {
             throw FlowCutException.config(
                     "classes.names: " + unknown.get()
                             + ". Other classes are looked for among the objects that move if SigLIP is in the model cache, or with detector.withMotion=true");

@@ -18,7 +18,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
@@ -29,8 +29,8 @@ import java.util.Optional;
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
 public record FixedProposer(PipelineConfig config) implements Proposer {
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        Plan plan = config.plan();
-        boolean wanted = plan.has(Plan.Proposer.FIXED) || plan.choosesForEachShot();
+        RequestedMethod method = config.method();
+        boolean wanted = method.has(RequestedMethod.Proposer.FIXED) || method.choosesForEachShot();
         return wanted ? Optional.of(new FixedProposer(config)) : Optional.empty();
     }
 
@@ -46,8 +46,8 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
                 (keys, part, host, progress) -> new FixedFinder(host, keys).process(key(keys, part), part, progress);
         Stage subtraction = Stage.of(FixedFinder.STEP, Scope.PART, TaskQueues.CPU, results, find)
                 .reading(config.fixed());
-        Stage sampling =
-                Stage.of(Plan.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), FixedProposer::sample);
+        Stage sampling = Stage.of(
+                RequestedMethod.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), FixedProposer::sample);
         // Where it chooses its shots, that has stored their scenes.
         return config.fixed().forced() ? List.of(sampling, subtraction) : List.of(subtraction);
     }

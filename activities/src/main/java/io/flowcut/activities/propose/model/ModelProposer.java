@@ -25,9 +25,9 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
 import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
@@ -55,7 +55,7 @@ public final class ModelProposer implements Proposer {
         summary = model.summary();
         inKeyFrames = summary.seesSingleFrames()
                 && (summary.finalMasks() || config.rate() > 0)
-                && !all.plan().samTracks();
+                && !all.method().samTracks();
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
         if (findsIndividuals()) {
             segmenter = FinalMasks.BY_CHUNK;
@@ -69,7 +69,7 @@ public final class ModelProposer implements Proposer {
     }
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        return config.plan().has(Plan.Proposer.MODEL)
+        return config.method().has(RequestedMethod.Proposer.MODEL)
                 ? Optional.of(new ModelProposer(config, networks))
                 : Optional.empty();
     }

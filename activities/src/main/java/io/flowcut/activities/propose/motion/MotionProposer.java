@@ -14,8 +14,8 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoPlan.Scope;
@@ -31,7 +31,7 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     private static final int VERSION = 24;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.plan().has(Plan.Proposer.MOTION)) {
+        if (!config.method().has(RequestedMethod.Proposer.MOTION)) {
             return Optional.empty();
         }
         Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime());
@@ -55,7 +55,7 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
         String network =
-                config.plan().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
+                config.method().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
         return StepKey.of(Shots.STEP, VERSION)
                 .input(keys.tokens(keys.wholeVideo()).hex())
                 .input(network)

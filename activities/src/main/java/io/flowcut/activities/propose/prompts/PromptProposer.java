@@ -26,8 +26,8 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
-import io.flowcut.workflows.config.Plan.Step;
+import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
@@ -46,7 +46,7 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     private static final int VERSION = 2;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.plan().has(Plan.Proposer.PROMPTS)) {
+        if (!config.method().has(RequestedMethod.Proposer.PROMPTS)) {
             return Optional.empty();
         }
         ModelRuntime runtime = networks.runtime();

@@ -18,8 +18,8 @@ import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Plan;
 import io.flowcut.workflows.config.PromptsConfig;
+import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
@@ -130,7 +130,8 @@ public final class PromptReader {
         });
         PromptsConfig prompts = config.prompts();
         if (!prompts.learn()
-                && (config.plan().proposers().equals(List.of(Plan.Proposer.PROMPTS)) || !prompts.given())) {
+                && (config.method().proposers().equals(List.of(RequestedMethod.Proposer.PROMPTS))
+                        || !prompts.given())) {
             // Its probe skips a video without labels, and says why.
             PromptsConfig.Labels none =
                     store(place, labels, new VideoLabels(spill), classes, Optional.empty(), labels.firstFrame());

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * What the settings ask for, whatever the video: which proposers, with which networks. Which stages that takes is decided by the plan of each video.
  */
-public record Plan(PipelineConfig config) {
+public record RequestedMethod(PipelineConfig config) {
     /** The stages that have an activity of their own. */
     public enum Step {
         PROBE,
