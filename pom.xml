@@ -671,16 +671,12 @@
         <pytorch.platform>osx-x86_64</pytorch.platform>
       </properties>
     </profile>
-    <!-- All checks of Error Prone, for .ci/lint. -->
+    <!-- All checks of Error Prone, for .ci/run and .ci/lint. -->
     <profile>
       <id>lint</id>
       <properties>
         <errorprone.checks>-Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NarrowCalculation:OFF -Xep:ArrayRecordComponent:OFF</errorprone.checks>
       </properties>
-      <build>
-        <!-- The compiler would skip the classes of another build, whose tests may also be running. -->
-        <directory>${project.basedir}/target/lint</directory>
-      </build>
     </profile>
     <!-- What the launcher needs: the program alone, without the checks of our code. -->
     <profile>

@@ -6,7 +6,7 @@
 # Credentials here are for machines that nobody else reaches.
 services:
   temporal:
-    image: temporalio/temporal:1.5.1
+    image: temporalio/temporal:1.7.0
     command: ["server", "start-dev", "--ip", "0.0.0.0", "--db-filename", "/state/temporal.db"]
     user: "0"
     ports: ["127.0.0.1:7233:7233", "127.0.0.1:8233:8233"]

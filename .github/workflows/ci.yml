@@ -3,10 +3,14 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  # The release of a tag calls it.
+  workflow_call:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     # .ci/run installs Debian's packages, and the builds of images mount folders.
     container:
       image: debian:12
@@ -34,5 +38,5 @@ jobs:
           path: |
             ~/.cache/flowcut
             /root/.m2
-          key: services-${{ hashFiles('.ci/run', '.ci/containers', '.ci/temporal/go.sum', 'tools/models/requirements.txt') }}
-      - run: git config --global --add safe.directory '*' && .ci/run
+          key: services-${{ hashFiles('.ci/installs', '.ci/*.txt', 'tools/models/requirements.txt') }}
+      - run: git config --global --add safe.directory '*' && .ci/run ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'all' || '' }}

@@ -6,7 +6,12 @@ on:
 permissions:
   contents: write
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read
   release:
+    needs: ci
     runs-on: ubuntu-24.04
     # The build of the image needs root, and mounts folders.
     container:
@@ -20,7 +25,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: azure/setup-helm@v4
         with:
-          version: v3.22.0
+          version: v3.19.0
       - run: git config --global --add safe.directory '*' && tools/release/release
       - name: The tag names this version
         run: test -f "target/release/flowcut-${GITHUB_REF_NAME#v}-image.tar"

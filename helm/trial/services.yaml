@@ -19,7 +19,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: temporal
-          image: temporalio/temporal:1.5.1
+          image: temporalio/temporal:1.7.0
           args: [server, start-dev, --ip, 0.0.0.0]
           readinessProbe:
             tcpSocket: {port: 7233}

@@ -274,7 +274,8 @@ class HtmlReportTest {
 
     @Test
     void theVideosAfterMillionsOfMasksAreListedButNotRead() throws Exception {
-        List<VideoResult> videos = Stream.of(video("a", 2), video("b", 2), video("c", 2)).map(one -> one.with(one.tracks(), one.segments(), HtmlReport.MAX_MASKS / 2, 1, 0, one.naming()))
+        List<VideoResult> videos = Stream.of(video("a", 2), video("b", 2), video("c", 2))
+                .map(one -> one.with(one.tracks(), one.segments(), HtmlReport.MAX_MASKS / 2, 1, 0, one.naming()))
                 .toList();
 
         JsonNode data = data(new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * A real Temporal development server on an sqlite file and a free port. The program is TEMPORAL_CLI, {@code temporal} on
- * the PATH, or the one that {@code .ci/run} builds; without one the calling test is skipped, or fails when
+ * the PATH, or the one that {@code .ci/run} installs; without one the calling test is skipped, or fails when
  * FLOWCUT_REQUIRE_SERVICES=1.
  */
 public final class RealTemporal implements AutoCloseable {
@@ -65,8 +65,8 @@ public final class RealTemporal implements AutoCloseable {
             return Optional.of(Path.of(named));
         }
         Stream<Path> onPath = Stream.of(System.getenv("PATH").split(":")).map(entry -> Path.of(entry, "temporal"));
-        Path built = Path.of(System.getProperty("user.home"), ".cache", "flowcut", "temporal-1.5.1");
-        return Stream.concat(onPath, Stream.of(built))
+        Path installed = Path.of(System.getProperty("user.home"), ".cache", "flowcut", "temporal", "bin", "temporal");
+        return Stream.concat(onPath, Stream.of(installed))
                 .filter(Files::isExecutable)
                 .findFirst();
     }

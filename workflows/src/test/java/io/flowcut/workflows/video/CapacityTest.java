@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,6 +53,7 @@ class CapacityTest {
     }
 
     @Test
+    @Tag("slow")
     void clipsAreOfferedForTwiceTheSlotsAndForWorkersThatJoinWhileNoneEnds() throws Exception {
         DatasetWorkflow job = start(14, DatasetConfig.DEFAULT);
         await(() -> steps.calls("flow").size() == 8);

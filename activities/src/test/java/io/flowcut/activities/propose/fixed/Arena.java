@@ -20,12 +20,17 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** A generated recording of animals, which are ellipses of one grey, on a floor with noise. */
-record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
+record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals, Map<Integer, RgbImage> drawn) {
     static final FrameSize SIZE = new FrameSize(240, 160);
+
+    Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
+        this(frames, floor, animals, new ConcurrentHashMap<>());
+    }
 
     /** @param angle of its longer axis */
     record Animal(double x, double y, double length, double width, double angle, int grey) {
@@ -62,7 +67,12 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals) {
         return new FrameRange(0, frames);
     }
 
+    /** Each frame is read many times, and drawing it takes longer than finding its animals. */
     RgbImage read(int frame) {
+        return drawn.computeIfAbsent(frame, this::draw);
+    }
+
+    private RgbImage draw(int frame) {
         List<Animal> present = animals.apply(frame);
         SplittableRandom noise = new SplittableRandom(frame);
         byte[] rgb = new byte[3 * SIZE.width() * SIZE.height()];
