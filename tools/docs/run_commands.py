@@ -41,6 +41,8 @@ COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./
 SECONDS = 600
 # The pages that use what another one than README.md leaves: SAM, and labels in S3.
 BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/detectors.md", "docs/services.md": "docs/cluster.md"}
+# Java hashes and decrypts large models quickly only with its optimising compiler.
+WITH_LARGE_MODELS = ("classes.md", "detectors.md", "models.md", "prompts.md")
 
 QUICK = {"FLOWCUT_FEATURES_SIZE": "160x160", "FLOWCUT_FLOW_MAX_SIDE": "160", "FLOWCUT_CRF_ITERATIONS": "2",
          "FLOWCUT_TRAINING_STEPS": "2", "FLOWCUT_TRAINING_BATCH": "1", "MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false",
@@ -154,7 +156,8 @@ def make_demo(folder: pathlib.Path, environment: dict[str, str]) -> None:
 
 def export_network(name: str, folder: pathlib.Path) -> None:
     subprocess.run([os.environ["TORCH_PYTHON"], ROOT / "tools/models/export_models.py", name, "--random-weights",
-                    "--out", folder / "exported" / name], check=True, stdout=subprocess.DEVNULL)
+                    "--out", folder / "exported" / name], check=True, stdout=subprocess.DEVNULL,
+                   env={**os.environ, "OMP_NUM_THREADS": "1"})
 
 
 def prepare(folder):
@@ -284,6 +287,9 @@ def run_block(commands, folder, environment):
 def run_page(page, folder, environment, services):
     """Runs the blocks of a page; returns whether each passed."""
     passed = []
+    if page.name in WITH_LARGE_MODELS:
+        options = environment["FLOWCUT_JAVA_OPTS"].replace("-XX:TieredStopAtLevel=1", "")
+        environment = {**environment, "FLOWCUT_JAVA_OPTS": options}
     for block in scripts(page):
         if block.file:
             (folder / block.file).parent.mkdir(parents=True, exist_ok=True)

@@ -40,6 +40,8 @@ public final class RealMlflow implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private static RealMlflow shared;
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -59,6 +61,15 @@ public final class RealMlflow implements AutoCloseable {
     /** Python of the environment that the program is installed in, with MLflow's own client. */
     public Path python() throws IOException {
         return program().orElseThrow().toRealPath().resolveSibling("python");
+    }
+
+    /** One server for all tests of this process that give their experiments and models names of their own. It ends with the process. */
+    public static synchronized RealMlflow shared() throws IOException, InterruptedException {
+        if (shared == null) {
+            shared = start(Files.createTempDirectory(Path.of("target").toAbsolutePath(), "mlflow"));
+            Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
+        }
+        return shared;
     }
 
     /** Starts a server whose state is in this folder. */

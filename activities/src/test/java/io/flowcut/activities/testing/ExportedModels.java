@@ -1,5 +1,7 @@
 package io.flowcut.activities.testing;
 
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +36,7 @@ public final class ExportedModels {
      * @param name of the folder; stands for the script and its arguments
      */
     public static Path of(String name, String script, String... arguments) {
-        return written(name, "", script, arguments);
+        return written(name, "", python(), scripts().resolve(script), arguments);
     }
 
     /**
@@ -44,11 +46,15 @@ public final class ExportedModels {
      * @param inside name of that path in the folder
      */
     public static Path beside(String name, String inside, String script, String... arguments) {
-        return written(name, inside, script, arguments);
+        return written(name, inside, python(), scripts().resolve(script), arguments);
     }
 
-    private static Path written(String name, String inside, String script, String... arguments) {
-        Path python = python();
+    /** What any script writes into the folder that is its argument. It is kept until the script or the pinned versions of its packages change. */
+    public static Path ofPinnedTools(Path python, Path script, Path requirements) throws IOException {
+        return written(Sha256.of(script) + "-" + Sha256.of(requirements), ".", python, script);
+    }
+
+    private static Path written(String name, String inside, Path python, Path script, String... arguments) {
         Path scripts = scripts();
         try {
             Path root = Path.of(System.getProperty("user.home"), ".cache", "flowcut", "models-test", digest(scripts));
@@ -59,7 +65,7 @@ public final class ExportedModels {
                             root.resolve(name + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     FileLock lock = channel.lock()) {
                 if (lock.isValid() && !Files.isDirectory(folder)) {
-                    write(python, scripts.resolve(script), arguments, folder, inside);
+                    write(python, script, arguments, folder, inside);
                 }
             }
             return folder;
@@ -72,7 +78,8 @@ public final class ExportedModels {
             throws IOException {
         Path work = folder.resolveSibling("." + UUID.randomUUID());
         Files.createDirectories(work);
-        List<String> command = new ArrayList<>(List.of(python.toString(), script.toString()));
+        List<String> command = new ArrayList<>(
+                List.of(python.toString(), script.toAbsolutePath().toString()));
         command.addAll(Arrays.asList(arguments));
         Path target = work.resolve(folder.getFileName());
         if (!inside.isEmpty()) {
@@ -81,6 +88,7 @@ public final class ExportedModels {
         command.add(target.toString());
         Path log = work.resolve("log");
         Process process = new ProcessBuilder(command)
+                .directory(work.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -95,8 +103,7 @@ public final class ExportedModels {
             process.destroyForcibly();
         }
         Files.move(work.resolve(folder.getFileName()), folder, StandardCopyOption.ATOMIC_MOVE);
-        Files.delete(log);
-        Files.delete(work);
+        DiskFiles.FAST.deleteAll(Location.of(work));
     }
 
     private static Path python() {

@@ -151,6 +151,9 @@ class ReleasedCommandsTest extends CommandTest {
         String text = option.group(5).replaceAll("\\s+", " ");
         // Release 913ce73d describes one preset before it lists the others.
         Matcher choice = CHOICE.matcher(text.replaceFirst("best: .*?\\. (fast[^:]*):", ": best, $1."));
+        if (text.contains("What the clips show: shapes")) {
+            return List.of("shapes", "mice");
+        }
         if (List.of("FORMAT", "PRESET").contains(label)) {
             if (choice.find()) {
                 return List.of(choice.group(1).split(", "));

@@ -58,12 +58,12 @@ class OutboxInS3Test {
     @BeforeAll
     static void start() throws Exception {
         s3 = new S3Server(shared.resolve("s3"));
-        mlflow = RealMlflow.start(shared);
+        mlflow = RealMlflow.shared();
     }
 
     @AfterAll
     static void stop() {
-        mlflow.close();
+
         s3.close();
     }
 

@@ -3,12 +3,9 @@ package io.flowcut.worker.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.testing.FileTree;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.flowcut.worker.service.ProgramProcess;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,10 +25,10 @@ class KillAndResumeTest {
     void afterAKillTheSameCommandGoesOnAndMakesTheSameLabels() throws Exception {
         Path frames = Outputs.clip(folder.resolve("clip"), FRAMES);
         Path out = folder.resolve("killed");
-        Process process = start(frames, out);
+        ProgramProcess process = start(frames, out);
         awaitKeys(out, process);
-        process.destroyForcibly().waitFor();
-        assertThat(process.exitValue()).isEqualTo(137);
+        process.kill();
+        assertThat(process.waitFor(60)).isEqualTo(137);
         assertThat(out.resolve("annotations.json")).doesNotExist();
 
         Outputs.Run resumed = Outputs.label(frames, out);
@@ -48,45 +45,26 @@ class KillAndResumeTest {
     void aTerminatedRunKeepsWhatIsFinishedAndSaysHowToGoOn() throws Exception {
         Path frames = Outputs.clip(folder.resolve("clip"), FRAMES);
         Path out = folder.resolve("terminated");
-        Process process = start(frames, out);
+        ProgramProcess process = start(frames, out);
         awaitKeys(out, process);
-        process.destroy();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).isEqualTo(143);
-        assertThat(folder.resolve("err.txt")).content().contains("stopping", "the same command resumes");
-        assertThat(folder.resolve("out.txt")).content().contains("\"state\":\"stopped\"");
+        assertThat(process.terminate(60)).isEqualTo(143);
+        assertThat(process.err()).contains("stopping", "the same command resumes");
+        assertThat(process.out()).contains("\"state\":\"stopped\"");
         assertThat(out.resolve("annotations.json")).doesNotExist();
     }
 
-    private Process start(Path frames, Path out) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                "io.flowcut.worker.FlowCut"));
-        command.addAll(Outputs.labelArguments(frames, out));
-        return new ProcessBuilder(command)
-                .redirectOutput(folder.resolve("out.txt").toFile())
-                .redirectError(folder.resolve("err.txt").toFile())
-                .start();
+    private ProgramProcess start(Path frames, Path out) {
+        return ProgramProcess.start(folder, "label", Map.of(), Outputs.labelArguments(frames, out));
     }
 
     /** Waits until some steps are finished, long before all are. */
-    private void awaitKeys(Path out, Process process) throws Exception {
+    private void awaitKeys(Path out, ProgramProcess process) throws Exception {
         Path keys = out.resolve(".flowcut/artifacts/keys");
         while (FileTree.files(keys).size() < 4) {
-            assertThat(process.isAlive())
-                    .as(() -> "ended early: " + read(folder.resolve("err.txt").toFile()))
+            assertThat(process.alive())
+                    .as(() -> "ended early: " + process.err())
                     .isTrue();
             Thread.sleep(20);
-        }
-    }
-
-    private static String read(File file) {
-        try {
-            return Files.readString(file.toPath());
-        } catch (IOException e) {
-            return e.toString();
         }
     }
 }

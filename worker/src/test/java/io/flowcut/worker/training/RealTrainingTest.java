@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.worker.training.TrainingProgram.Run;
 import java.awt.image.BufferedImage;
@@ -20,11 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From generated clips to predictions with the real model, small; killed twice on the way, on a processor. */
+/** From generated clips to predictions with the real model, small, on a CPU. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RealTrainingTest {
-    private static final int KILLS = 2;
 
     @TempDir
     Path folder;
@@ -54,7 +52,7 @@ class RealTrainingTest {
     }
 
     @Test
-    void killedTwiceItEndsWithTheSameWeightsAndPredicts() throws Exception {
+    void itTrainsValidatesAndPredicts() throws Exception {
         Path truth = folder.resolve("truth");
         run(List.of("generate", "--clips", "4", "--frames", "8", "--size", "96x64", "--out", truth.toString()));
         run(List.of(
@@ -75,17 +73,10 @@ class RealTrainingTest {
                 ImageIO.read(folder.resolve("plain/samples/round-1.png").toFile());
         assertThat(samples.getWidth()).isGreaterThan(2 * 320);
 
-        Path log = folder.resolve("killed.log");
-        new Kills(folder.resolve("killed"), log)
-                .run(KILLS, 200, () -> TrainingProgram.begin(FlowCut.class, log, Map.of(), train("killed")));
-        Path weights = Path.of("model", "model.onnx");
-        assertThat(folder.resolve("killed").resolve(weights))
-                .hasSameBinaryContentAs(folder.resolve("plain").resolve(weights));
-
         run(List.of(
                 "predict",
                 "--model",
-                folder.resolve("killed").resolve("model").toString(),
+                folder.resolve("plain").resolve("model").toString(),
                 truth.resolve("frames").toString(),
                 "--out",
                 folder.resolve("predicted").toString()));

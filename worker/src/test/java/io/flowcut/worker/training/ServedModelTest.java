@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,23 +37,13 @@ class ServedModelTest {
     @TempDir
     Path folder;
 
-    @TempDir
-    static Path serverFolder;
-
     private static RealMlflow mlflow;
 
     private RedBoxes boxes;
 
     @BeforeAll
     static void start() throws Exception {
-        mlflow = RealMlflow.start(serverFolder);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (mlflow != null) {
-            mlflow.close();
-        }
+        mlflow = RealMlflow.shared();
     }
 
     @BeforeEach

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,15 +42,8 @@ class TrainCommandTest {
 
     @BeforeAll
     static void start() throws Exception {
-        mlflow = RealMlflow.start(shared);
+        mlflow = RealMlflow.shared();
         data = AssembledFolder.write(shared.resolve("data"));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (mlflow != null) {
-            mlflow.close();
-        }
     }
 
     private static Map<String, String> environment(String uri, String experiment) {

@@ -51,12 +51,6 @@ final class TrainingProgram {
 
     /** Begins the program in a process of its own; what it prints goes to files beside {@code log}. */
     static Process begin(Path log, Map<String, String> environment, List<String> arguments) throws IOException {
-        return begin(TrainingProgram.class, log, environment, arguments);
-    }
-
-    /** The same with another main class. */
-    static Process begin(Class<?> program, Path log, Map<String, String> environment, List<String> arguments)
-            throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
@@ -67,7 +61,7 @@ final class TrainingProgram {
                 "-XX:-BytecodeVerificationRemote",
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                program.getName()));
+                TrainingProgram.class.getName()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -38,7 +38,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,8 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class WholeExperimentTest {
-    @TempDir
-    static Path serverFolder;
 
     @TempDir
     static Path releaseFolder;
@@ -66,14 +63,7 @@ class WholeExperimentTest {
     @BeforeAll
     static void start() throws Exception {
         released = TestData.unpackRelease("d3953f2", releaseFolder);
-        mlflow = RealMlflow.start(serverFolder);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (mlflow != null) {
-            mlflow.close();
-        }
+        mlflow = RealMlflow.shared();
     }
 
     private Map<String, String> environment() {

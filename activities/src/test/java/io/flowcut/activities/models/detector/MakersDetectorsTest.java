@@ -20,10 +20,10 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.NpyArray;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.testing.ExportedModels;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.workflows.video.Box;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -47,8 +47,7 @@ class MakersDetectorsTest {
     /** The makers round resized images to grey levels in other ways, or not at all. */
     private static final double SCORE_ERROR = 0.01;
 
-    @TempDir
-    static Path exports;
+    private static Path exports;
 
     private static RgbImage photo;
     private static RgbImage blocks;
@@ -71,17 +70,7 @@ class MakersDetectorsTest {
                 .fetch(DETR, "main", List.of("config.json", "model.safetensors"), Progress.NONE);
         Path script = Path.of(
                 MakersDetectorsTest.class.getResource("/detectors/reference.py").toURI());
-        Path log = exports.resolve("log.txt");
-        Process process = new ProcessBuilder(python, "-B", script.toString(), exports.toString())
-                .directory(exports.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor()).as(Files.readString(log)).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+        exports = ExportedModels.ofPinnedTools(Path.of(python), script, Path.of("..", ".ci", "detectors.txt"));
         photo = Pictures.read(exports.resolve("photo.png"));
         blocks = Pictures.read(exports.resolve("blocks.png"));
     }

@@ -34,6 +34,7 @@ class SoakTest {
                         "-Xmx256m",
                         "-XX:+AlwaysPreTouch",
                         "-XX:MaxDirectMemorySize=64m",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
                         SoakProcess.class.getName(),
