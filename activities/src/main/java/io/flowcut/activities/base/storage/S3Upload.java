@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -85,6 +87,7 @@ final class S3Upload implements FileSystem.Draft {
                 .key(file.key())
                 .contentType(mediaType())
                 .contentMD5(md5(0, size))
+                .checksumAlgorithm(inDirectoryBucket() ? ChecksumAlgorithm.CRC32 : null)
                 .overrideConfiguration(S3Connection.timeFor(size))
                 .build();
         connection.client().putObject(request, body(0, size));
@@ -112,9 +115,14 @@ final class S3Upload implements FileSystem.Draft {
         return RequestBody.fromContentProvider(() -> new Section(from, size), size, mediaType());
     }
 
-    /** S3 refuses what arrives with another digest; MD5 is the one that all services know. */
-    private String md5(long from, long size) {
-        return DiskFiles.consume(folder, new Section(from, size), Md5Utils::md5AsBase64);
+    /** S3 refuses what arrives with another digest; MD5 is the one that all services know, but for directory buckets. */
+    private @Nullable String md5(long from, long size) {
+        return inDirectoryBucket() ? null : DiskFiles.consume(folder, new Section(from, size), Md5Utils::md5AsBase64);
+    }
+
+    /** AWS reserves this ending for them. */
+    private boolean inDirectoryBucket() {
+        return file.bucket().endsWith("--x-s3");
     }
 
     /** Reads a section of the content, which stays open. */
