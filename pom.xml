@@ -109,6 +109,12 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <!-- Temporal's test server asks for 2.5.0, which has CVE-2024-57699. -->
+        <groupId>net.minidev</groupId>
+        <artifactId>json-smart</artifactId>
+        <version>2.6.0</version>
+      </dependency>
       <!-- Where libraries ask for different versions: one for all of them (Enforcer's dependencyConvergence). -->
       <dependency>
         <groupId>org.bytedeco</groupId>
