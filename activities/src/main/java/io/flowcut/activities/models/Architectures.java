@@ -22,6 +22,7 @@ import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.tokens.TokenNetwork;
 import io.flowcut.activities.models.trained.Trainable;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
@@ -46,6 +47,11 @@ public final class Architectures {
             List.of(new Solo(), new Scene(), new Mask2Former(DjlVideoMaskModel::load));
 
     private Architectures() {}
+
+    /** The one that these settings ask for. */
+    public static Trainable trainable(NetworkConfig network) {
+        return TRAINABLE.stream().filter(one -> one.trains(network)).findFirst().orElseThrow();
+    }
 
     /**
      * A model of the cache for one activity, whichever its architecture.

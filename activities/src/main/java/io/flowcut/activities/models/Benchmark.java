@@ -25,7 +25,9 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.TensorNetwork;
+import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.models.siglip.Siglip;
 import io.flowcut.activities.models.siglip.SiglipEncoder;
@@ -47,8 +49,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -59,6 +63,10 @@ public final class Benchmark {
     private static final int WIDTH = 854;
     private static final int HEIGHT = 480;
     private static final Duration TIMED = Duration.ofSeconds(1);
+
+    /** The driver tells the load of the last second, so a GPU works for longer, and is asked halfway. */
+    private static final Duration TIMED_ON_GPU = Duration.ofSeconds(3);
+
     private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(10);
 
     /** The planes that the fusion network takes. */
@@ -71,11 +79,15 @@ public final class Benchmark {
 
     private final FlowConfig flow;
     private final FeaturesConfig features;
+    private final IntToDoubleFunction utilisation;
     private final Texture texture = new Texture(WIDTH + 4, HEIGHT);
     private final RgbImage frame = texture.part(0, 0, WIDTH, HEIGHT, false);
 
-    /** @param bytes by how much the memory in use rose at most: that of the GPU, or on the CPU that of the process */
-    public record Result(ComputeDevice device, float[] output, double framesPerSecond, long bytes) {
+    /**
+     * @param bytes by how much the memory in use rose at most: that of the GPU, or on the CPU that of the process
+     * @param busy the share of the time in which the GPU worked; NaN where that is not known
+     */
+    public record Result(ComputeDevice device, float[] output, double framesPerSecond, long bytes, double busy) {
         /** 1 less the relative error of the output; 0 where it is no number, or has another size. */
         public double agreement(Result reference) {
             double error = output.length == reference.output.length ? 0 : Double.NaN;
@@ -94,8 +106,13 @@ public final class Benchmark {
      */
     private record Work(int frames, boolean sideBySide, Supplier<float[]> call) {}
 
-    /** The settings give the sizes of the images. */
-    public Benchmark(FlowConfig flow, FeaturesConfig features) {
+    /**
+     * The settings give the sizes of the images.
+     *
+     * @param utilisation tells how busy the GPU of a number is
+     */
+    public Benchmark(FlowConfig flow, FeaturesConfig features, IntToDoubleFunction utilisation) {
+        this.utilisation = utilisation;
         this.flow = flow;
         this.features = features;
     }
@@ -123,6 +140,31 @@ public final class Benchmark {
                         outputs.stream().map(output -> output.item(batch - 1)).toList());
             });
         });
+    }
+
+    /** The same for any work in PyTorch on so many frames. The output is that of its first call. */
+    public Result run(int frames, Supplier<float[]> call, ModelRuntime runtime) {
+        return measure(runtime, Engines.PYTORCH, () -> new Work(frames, false, call));
+    }
+
+    /** The same for SAM as it follows an object by its memory. */
+    public Result track(ModelFolder folder, ModelRuntime runtime) {
+        return measure(runtime, Engines.PYTORCH, () -> {
+            Model<Sam> model = open(folder, runtime, Sam.class);
+            int side = model.run("loading", Sam::side);
+            Tensor image = new ImageTensor(folder.card().input()).of(List.of(frame), side, side);
+            Proposal object = model.run("a frame", sam -> sam.segment(sam.see(image), box(side)));
+            Function<Sam, float[]> follow = sam -> {
+                ImageEmbedding seen = sam.see(image);
+                Sam.Memory memory = sam.remember(seen, object);
+                return sam.follow(seen, memory, List.of(memory)).get(0).logits();
+            };
+            return new Work(1, false, () -> model.run("a frame", follow));
+        });
+    }
+
+    private static Prompt box(int side) {
+        return Prompt.box(side / 4f, side / 4f, side / 2f, side / 2f);
     }
 
     private Supplier<float[]> call(ShippedModel model, ModelRuntime runtime) {
@@ -168,9 +210,8 @@ public final class Benchmark {
                 Model<Sam> model = open(folder, runtime, Sam.class);
                 int side = model.run("loading", Sam::sceneSide);
                 Tensor image = new ImageTensor(card.input()).of(List.of(frame), side, side);
-                Prompt box = Prompt.box(side / 4f, side / 4f, side / 2f, side / 2f);
                 Function<Sam, float[]> segment =
-                        sam -> sam.segment(sam.see(image), box).logits();
+                        sam -> sam.segment(sam.see(image), box(side)).logits();
                 yield new Work(1, false, () -> model.run("a frame", segment));
             }
             case CLASSES -> {
@@ -205,7 +246,7 @@ public final class Benchmark {
         return Floats.concat(outputs.stream().map(Tensor::values).toArray(float[][]::new));
     }
 
-    private static Result measure(ModelRuntime runtime, String engine, Supplier<Work> opening) {
+    private Result measure(ModelRuntime runtime, String engine, Supplier<Work> opening) {
         ComputeDevice device = runtime.device(engine);
         runtime.engines().load(engine);
         LongSupplier memory = device.isGpu() ? device::usedMemory : Pointer::physicalBytes;
@@ -223,16 +264,25 @@ public final class Benchmark {
             most = Math.max(most, memory.getAsLong());
         }
         try {
-            return new Result(device, run.join().output(), run.join().framesPerSecond(), most - before);
+            return new Result(
+                    device,
+                    run.join().output(),
+                    run.join().framesPerSecond(),
+                    most - before,
+                    run.join().busy());
         } catch (CompletionException e) {
             throw Failures.causeOf(e);
         }
     }
 
-    private static Result time(Work work, ComputeDevice device, int threads) {
+    private Result time(Work work, ComputeDevice device, int threads) {
         // The first call loads the network, and on a GPU chooses its kernels.
         float[] output = work.call().get();
         int calls = work.sideBySide() && !device.isGpu() ? threads : 1;
+        Duration timed = device.isGpu() ? TIMED_ON_GPU : TIMED;
+        CompletableFuture<Double> busy = CompletableFuture.supplyAsync(
+                () -> device.isGpu() ? utilisation.applyAsDouble(device.gpu()) : Double.NaN,
+                CompletableFuture.delayedExecutor(timed.toMillis() / 2, TimeUnit.MILLISECONDS));
         long start = System.nanoTime();
         long frames = 0;
         do {
@@ -241,7 +291,7 @@ public final class Benchmark {
                     .mapToObj(any -> work.call().get())
                     .toList();
             frames += (long) outputs.size() * work.frames();
-        } while (System.nanoTime() - start < TIMED.toNanos());
-        return new Result(device, output, frames * 1e9 / (System.nanoTime() - start), 0);
+        } while (System.nanoTime() - start < timed.toNanos());
+        return new Result(device, output, frames * 1e9 / (System.nanoTime() - start), 0, busy.join());
     }
 }

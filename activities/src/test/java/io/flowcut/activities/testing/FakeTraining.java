@@ -10,6 +10,8 @@ import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossExcep
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
@@ -41,6 +43,9 @@ public final class FakeTraining implements TrainingBackend {
 
     /** Steps whose loss is never finite. */
     public volatile LongPredicate alwaysBad = step -> false;
+
+    /** A larger batch runs out of memory. */
+    public volatile int largestBatch = Integer.MAX_VALUE;
 
     /** Milliseconds that a step takes. */
     public volatile long stepMillis;
@@ -99,6 +104,9 @@ public final class FakeTraining implements TrainingBackend {
 
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
+        if (config.loop().batch() > largestBatch) {
+            throw new FlowCutException(ErrorType.OUT_OF_MEMORY, "memory does not suffice");
+        }
         return new Session(config, clips);
     }
 
@@ -153,9 +161,9 @@ public final class FakeTraining implements TrainingBackend {
             }
             steps.incrementAndGet();
             pause();
-            for (int i = 0; i < config.loop().batch(); i++) {
-                int seen =
-                        clips.clip(step * config.loop().batch() + i).pictures().rgb()[0] & 0xFF;
+            int clipsOfAStep = config.loop().batch() * config.loop().accumulation();
+            for (int i = 0; i < clipsOfAStep; i++) {
+                int seen = clips.clip(step * clipsOfAStep + i).pictures().rgb()[0] & 0xFF;
                 for (int w = 0; w < WEIGHTS; w++) {
                     double before = weights[(w + WEIGHTS - 1) % WEIGHTS];
                     weights[w] = Math.sin(weights[w] + 0.3 * before + seen * scale);

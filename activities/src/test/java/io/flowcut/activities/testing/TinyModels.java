@@ -5,6 +5,7 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,21 @@ public final class TinyModels {
         add(root, "raft", "raft", ModelFolder.Engine.PYTORCH, ModelCard.Kind.FLOW);
         add(root, "raft-onnx", "raft", ModelFolder.Engine.ONNX_RUNTIME, ModelCard.Kind.FLOW);
         return new ModelCache(root);
+    }
+
+    /** Adds a tiny SAM with random weights to a cache, as {@code sam}. */
+    public static void addSam(Path root) throws IOException {
+        Path folder = Files.createDirectories(root.resolve("sam"));
+        for (String file : List.of("config.json", "model.safetensors")) {
+            try (InputStream in = TinyModels.class.getResourceAsStream("/pretrained/sam/" + file)) {
+                Files.copy(in, folder.resolve(file));
+            }
+        }
+        Files.writeString(
+                folder.resolve(ModelFolder.CARD), """
+{"schema": 1, "name": "sam", "kind": "outline", "architecture": "sam2_video", "source": "golden data", "licence": "CC0-1.0",
+ "file": "model.safetensors", "sha256": "%s", "precision": "fp32", "mean": [0, 0, 0], "std": [1, 1, 1], "multiple": 1}
+""".formatted(Sha256.of(folder.resolve("model.safetensors"))));
     }
 
     /** Copies the cases of the golden data beside the model. */

@@ -13,6 +13,7 @@ import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.observability.GpuMetrics;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.RemoteService;
@@ -45,7 +46,7 @@ final class DoctorCommand extends BaseCommand {
     @Option(
             names = "--benchmark",
             description =
-                    "Run the shipped networks, those of the model cache and prediction.model on the GPU and on the CPU, and print agreement, frames a second and memory.")
+                    "Run the shipped networks, those of the model cache, prediction.model and training steps on the GPU and on the CPU, and print agreement, frames a second, memory and load. With models.device=gpu, whatever stays on the CPU fails.")
     private boolean benchmark;
 
     private final List<Check> checks = new ArrayList<>();
@@ -65,12 +66,14 @@ final class DoctorCommand extends BaseCommand {
         Engines engines = new Engines(loaded.models().threads());
         check("GPUs", () -> {
             Cuda cuda = Cuda.ofThisMachine();
-            return cuda.obstacle().map(why -> "not usable: " + why).orElse(cuda.describe());
+            List<String> facts = new ArrayList<>(GpuMetrics.describe());
+            facts.add(0, cuda.obstacle().map(why -> "not usable: " + why).orElse(cuda.describe()));
+            return String.join("; ", facts);
         });
         String device = loaded.models().device();
         Engines.ALL.forEach(name -> check(name, () -> engine(engines, name, device)));
         NetworkChecks networks = new NetworkChecks(loaded, loaded.models().open());
-        check("CUDA operators", networks::operators);
+        check("CUDA operators", () -> networks.operators(benchmark && device.startsWith("gpu")));
         check("Temporal", this::temporal);
         check("storage", () -> storage(loaded.storage()));
         check("MLflow", this::mlflow);
@@ -120,7 +123,8 @@ final class DoctorCommand extends BaseCommand {
         }
         try (RemoteService service = temporal.connect(environment())) {
             TemporalConnection connection = service.connection();
-            return connection.address() + " answers, namespace " + connection.namespace();
+            return connection.address() + " answers, namespace " + connection.namespace()
+                    + service.backlogWarning().map("; "::concat).orElse("");
         }
     }
 

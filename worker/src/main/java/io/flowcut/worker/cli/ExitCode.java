@@ -7,6 +7,9 @@ public final class ExitCode {
     public static final int USAGE = 2;
     public static final int DONE_WITH_SKIPPED_VIDEOS = 3;
 
+    /** Of a worker alone. */
+    public static final int DEVICE_FAILED = 4;
+
     private ExitCode() {}
 
     /** Of a job that has finished in the state {@code done} or {@code doneWithSkippedVideos}. */

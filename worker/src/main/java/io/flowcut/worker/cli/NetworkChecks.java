@@ -1,32 +1,54 @@
 package io.flowcut.worker.cli;
 
+import ai.djl.engine.EngineException;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.Benchmark;
 import io.flowcut.activities.models.Benchmark.Result;
 import io.flowcut.activities.models.runtime.CudaKernels;
+import io.flowcut.activities.models.runtime.EngineFailures;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.training.session.TrainingSession;
+import io.flowcut.activities.training.session.TrainingTrial;
+import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.Preset;
+import io.flowcut.worker.observability.GpuMetrics;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** What {@code doctor} says of the networks of a machine. */
 record NetworkChecks(FlowCutConfig config, ModelCache cache) {
     /** With floats in place of its 8-bit products, as on a GPU, the objectness network has an agreement of 0.92. */
     private static final double LEAST_AGREEMENT = 0.8;
 
-    /** Tests hold the graphs that FlowCut ships and builds against the same table. */
-    String operators() {
+    /**
+     * Tests hold the graphs that FlowCut ships and builds against the same table.
+     *
+     * @param required whether a node that stays on the CPU fails the check
+     */
+    String operators(boolean required) {
         List<String> found = new ArrayList<>();
         try {
             for (String name : cache.names()) {
@@ -42,21 +64,45 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
             // A machine is healthy without the models of its cache.
             return "not checked: " + e.getMessage();
         }
-        return found.isEmpty()
-                ? "CUDA has a kernel for every node of the ONNX models"
-                : "with a GPU, these nodes stay on the CPU: " + String.join("; ", found);
+        if (found.isEmpty()) {
+            return "CUDA has a kernel for every node of the ONNX models";
+        }
+        String line = "with a GPU, these nodes stay on the CPU: " + String.join("; ", found);
+        if (required) {
+            throw new FlowCutException(ErrorType.BAD_MODEL, line);
+        }
+        return line;
     }
 
-    /** By the name of each network, what measures it and says the result in a line. */
+    /** By the name of each network, what measures it and says the result in a line. They are to be run in this order. */
     Map<String, Supplier<String>> benchmarks() {
         Benchmark benchmark =
-                new Benchmark(config.pipeline().flow(), config.pipeline().features());
+                new Benchmark(config.pipeline().flow(), config.pipeline().features(), GpuMetrics::utilisation);
         Map<String, Supplier<String>> all = new LinkedHashMap<>();
         for (ShippedModel model : List.of(ShippedModel.OBJECTNESS, ShippedModel.FUSION, ShippedModel.INSTANCES)) {
             all.put(model.card().name(), () -> compare(runtime -> benchmark.run(model, runtime)));
         }
-        cache.names()
-                .forEach(name -> all.put(name, () -> compare(runtime -> benchmark.run(cache.find(name), runtime))));
+        Set<ModelCard.Kind> untested = EnumSet.of(
+                ModelCard.Kind.FLOW,
+                ModelCard.Kind.FEATURES,
+                ModelCard.Kind.OUTLINE,
+                ModelCard.Kind.DETECTOR,
+                ModelCard.Kind.CLASSES);
+        for (String name : cache.names()) {
+            all.put(name, () -> {
+                ModelFolder model = cache.find(name);
+                untested.remove(model.card().kind());
+                String line = compare(runtime -> benchmark.run(model, runtime));
+                return model.card().kind() == ModelCard.Kind.OUTLINE
+                        ? line + ". Tracking: " + compare(runtime -> benchmark.track(model, runtime))
+                        : line;
+            });
+        }
+        for (Preset.Training preset : List.of(Preset.Training.DINOV2, Preset.Training.SCENE, Preset.Training.R50)) {
+            all.put(
+                    "train " + preset.name().toLowerCase(Locale.ROOT),
+                    () -> compare(runtime -> train(preset, benchmark, runtime)));
+        }
         String trained = config.pipeline().prediction().model();
         if (!trained.isEmpty()) {
             Path graph =
@@ -67,7 +113,42 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
                             ? compare(runtime -> benchmark.run(graph, runtime))
                             : "not measured: there is no " + graph);
         }
+        all.put(
+                "model cache",
+                () -> untested.isEmpty()
+                        ? "has a model of every kind"
+                        : "has no model of these kinds, so they were not tested: "
+                                + untested.stream().map(ModelCard.Kind::word).collect(Collectors.joining(", ")));
         return all;
+    }
+
+    /** The images are small, since the CPU has to take the same step. */
+    private Result train(Preset.Training preset, Benchmark benchmark, ModelRuntime runtime) {
+        String device =
+                runtime.device(Engines.PYTORCH).isGpu() ? config.models().device() : "cpu";
+        List<String> small = List.of(
+                "network.height=96",
+                "network.width=128",
+                "training.batch=1",
+                "training.accumulation=1",
+                "training.device=" + device);
+        TrainingConfig training = new ConfigLoader(Map.of())
+                .load(preset.settings(), Optional.empty(), small)
+                .training();
+        try (WorkFolder work = new WorkFolder();
+                Storage storage = new Storage(Settings.with(
+                                config.storage(),
+                                Map.of(
+                                        "uri",
+                                        "",
+                                        "scratch",
+                                        work.path().resolve("scratch").toString()))
+                        .options(work.path().resolve("store").toString()));
+                TrainingTrial trial = new TrainingTrial(training, runtime, storage)) {
+            return benchmark.run(trial.frames(), trial::step, runtime);
+        } catch (EngineException | TrainingSession.NonFiniteLossException e) {
+            throw new FlowCutException(ErrorType.DEVICE, EngineFailures.reason(e), e);
+        }
     }
 
     private String compare(Function<ModelRuntime, Result> network) {
@@ -97,7 +178,8 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
 
     private static String describe(Result result) {
         long mebibytes = result.bytes() >> 20;
+        String busy = Double.isNaN(result.busy()) ? "" : ", " + Math.round(100 * result.busy()) + "% busy";
         return String.format(
-                Locale.ROOT, "%s: %.2f frames/s, %d MiB", result.device(), result.framesPerSecond(), mebibytes);
+                Locale.ROOT, "%s: %.2f frames/s, %d MiB%s", result.device(), result.framesPerSecond(), mebibytes, busy);
     }
 }

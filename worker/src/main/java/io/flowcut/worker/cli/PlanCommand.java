@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.label.Planner;
@@ -47,6 +48,8 @@ import picocli.CommandLine.Option;
             "  flowcut plan --frames 750000 --measured out/sample --workers 16 --price 0.9"
         })
 final class PlanCommand extends BaseCommand {
+    private static final int CLOUD_ACTIONS_PER_SECOND = 500;
+
     @Option(names = "--frames", paramLabel = "N", description = "Frames of all videos together.")
     private long frames;
 
@@ -114,7 +117,12 @@ final class PlanCommand extends BaseCommand {
             Optional<Long> labelBytes,
             Optional<Long> artifactBytes,
             Optional<Long> temporalActions,
-            Optional<Long> heartbeats) {}
+            Optional<Long> heartbeats) {
+        @JsonProperty
+        Optional<Double> actionsPerSecond() {
+            return temporalActions.map(actions -> actions / (3600 * hours));
+        }
+    }
 
     private void printEstimate(MeasuredRun sample) {
         long count = isGiven("--videos") ? videos : sample.videosOf(frames);
@@ -157,6 +165,14 @@ final class PlanCommand extends BaseCommand {
                     "Temporal: about %,d billed actions, of which %,d are heartbeats%n",
                     estimate.temporalActions().orElseThrow(),
                     estimate.heartbeats().orElseThrow());
+            double rate = estimate.actionsPerSecond().orElseThrow();
+            printf(
+                    "that is %.1f actions a second%s%n",
+                    rate,
+                    rate > CLOUD_ACTIONS_PER_SECOND
+                            ? "; Temporal Cloud throttles a namespace at " + CLOUD_ACTIONS_PER_SECOND
+                                    + " by default, so have that limit raised"
+                            : "");
         } else {
             println(
                     "S3 and Temporal: not known, since the measured run does not have the plans of its videos; label the sample again");

@@ -2,7 +2,6 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
-import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.ResultJob;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.RemoteService;
@@ -52,10 +51,17 @@ final class ResultCommand extends BaseCommand {
         RunTracking tracking = new RunTracking(environment(), price);
         ProgressDisplay display = new ProgressDisplay(program(), tracking, output.quiet);
         try (RemoteService service = temporal.connect(environment())) {
-            Optional<LabelJob.Labelled> finished = new ResultJob(service, loaded).finish(job, out, display, stop);
-            return finished.isPresent()
-                    ? new LabelReporter(terminal(), tracking, output).report(finished.get(), loaded.storage())
-                    : stop.exitCode().orElseThrow();
+            ResultJob result = new ResultJob(service, loaded);
+            LabelReporter reporter = new LabelReporter(terminal(), tracking, output);
+            Optional<Integer> exitCode;
+            if (result.learns(job)) {
+                require(out.isEmpty(), "--out: the labels of a job that learns a model stay beside that model");
+                exitCode = result.awaitLearned(job, display, stop).map(reporter::report);
+            } else {
+                exitCode = result.finish(job, out, display, stop)
+                        .map(labelled -> reporter.report(labelled, loaded.storage()));
+            }
+            return exitCode.orElseGet(() -> stop.exitCode().orElseThrow());
         } finally {
             tracking.stop();
         }

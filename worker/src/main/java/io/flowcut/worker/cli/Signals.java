@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.worker.run.StopSignal;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -65,22 +66,22 @@ final class Signals {
                 "flowcut: worker stopped before all running steps had ended; they go on elsewhere after their heartbeat timeout";
 
         private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1, Daemons.named("grace"));
-        private volatile boolean drained;
+        private volatile OptionalInt exitCode = OptionalInt.empty();
 
         /** The grace period begins now. */
         void begin(Duration grace, Terminal terminal) {
             Runnable end = () -> {
-                if (!drained) {
+                if (exitCode.isEmpty()) {
                     terminal.say(TOO_LATE);
                 }
-                Runtime.getRuntime().halt(drained ? ExitCode.DONE : ExitCode.FAILED);
+                Runtime.getRuntime().halt(exitCode.orElse(ExitCode.FAILED));
             };
             var unused = timer.schedule(end, grace.toMillis(), TimeUnit.MILLISECONDS);
         }
 
-        /** No step depends on this process any more, so that an end at the limit is no failure. */
-        void drained() {
-            drained = true;
+        /** No step depends on this process any more, so that an end at the limit has this exit code. */
+        void drained(int code) {
+            exitCode = OptionalInt.of(code);
         }
 
         @Override

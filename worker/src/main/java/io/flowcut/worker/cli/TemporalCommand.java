@@ -1,10 +1,12 @@
 package io.flowcut.worker.cli;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.common.WorkerDeploymentVersion;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,17 +23,37 @@ final class TemporalCommand extends BaseCommand {
                     "Register the search attributes FlowCutDataset, FlowCutStage and FlowCutState in the"
                             + " namespace. Doing it twice is harmless; without it jobs still run, but cannot be searched by these attributes.")
     static final class Init extends BaseCommand {
+        /** It often runs right after the server was started. */
+        private static final Duration PATIENCE = Duration.ofMinutes(1);
+
         @Mixin
         private TemporalOptions temporal;
 
         @Override
         void execute() {
+            long end = System.nanoTime() + PATIENCE.toNanos();
+            while (true) {
+                try {
+                    register();
+                    return;
+                } catch (FlowCutException e) {
+                    if (!RemoteService.mayPass(e) || System.nanoTime() - end > 0) {
+                        throw e;
+                    }
+                    note(e.getMessage() + "; trying again");
+                    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+                }
+            }
+        }
+
+        private void register() {
             try (RemoteService service = temporal.connect(environment())) {
                 List<String> registered = new ServiceSetup(service.client()).registerSearchAttributes();
                 String done = registered.isEmpty()
                         ? "all search attributes are there already"
                         : "registered " + String.join(", ", registered);
                 printf("%s in the namespace %s%n", done, service.connection().namespace());
+                service.backlogWarning().ifPresent(this::note);
             }
         }
     }

@@ -1,6 +1,10 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.models.runtime.DeviceWatch;
+import io.flowcut.activities.models.runtime.Devices;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.FlowCutWorker.Drained;
@@ -8,6 +12,7 @@ import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.WorkerProcess;
 import io.flowcut.worker.service.WorkerQueue;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +32,7 @@ import picocli.CommandLine.Option;
             "  flowcut worker --temporal localhost:7233 --set storage.uri=/shared/flowcut",
             "  flowcut worker --queues cpu --set storage.uri=/shared/flowcut",
             "",
-            "Exit codes: 0 stopped, 1 failed or could not hand its steps back, 2 usage."
+            "Exit codes: 0 stopped, 1 failed or could not hand its steps back, 2 usage, 4 its GPU has failed."
         })
 final class WorkerCommand extends BaseCommand {
     private static final long LOOK_MILLISECONDS = 200;
@@ -65,6 +70,15 @@ final class WorkerCommand extends BaseCommand {
     public Integer call() throws InterruptedException {
         FlowCutConfig loaded = config.load(environment());
         Set<WorkerQueue> polled = WorkerQueue.parse(queues);
+        ModelsConfig models = loaded.models();
+        Optional<String> broken = new Devices("models.device", models.device(), new Engines(models.threads())).fault();
+        if (broken.isPresent()) {
+            // A worker that is restarted on a broken GPU would otherwise do its share of a job on the CPU.
+            terminal()
+                    .say("flowcut: the GPU fails its test, and only models.device=cpu starts a worker without it: "
+                            + broken.get());
+            return ExitCode.DEVICE_FAILED;
+        }
         StopSignal stop = Signals.install(terminal(), Signals.DRAINING);
         int grace = Math.max(LEAST_GRACE_SECONDS, loaded.worker().gracePeriod());
         try (Signals.GraceLimit limit = new Signals.GraceLimit();
@@ -80,16 +94,23 @@ final class WorkerCommand extends BaseCommand {
             printf("%s", Terminal.jsonLog ? JsonLog.info(ready) : ready + System.lineSeparator());
             terminal().out().flush();
             boolean idle = false;
-            while (!idle && !stop.await(LOOK_MILLISECONDS)) {
+            while (!idle && DeviceWatch.PROCESS.failure().isEmpty() && !stop.await(LOOK_MILLISECONDS)) {
                 idle = untilIdle > 0 && worker.idleFor(Duration.ofSeconds(untilIdle));
             }
             limit.begin(Duration.ofSeconds(grace), terminal());
             Drained drained = worker.drain();
+            Optional<String> failure = DeviceWatch.PROCESS.failure();
+            if (failure.isPresent()) {
+                limit.drained(ExitCode.DEVICE_FAILED);
+                terminal().say("flowcut: " + failure.get() + "; the worker's steps go to other workers");
+                observability.awaitScrape();
+                return ExitCode.DEVICE_FAILED;
+            }
             if (drained == Drained.ABANDONED) {
                 terminal().say(Signals.GraceLimit.TOO_LATE);
                 return ExitCode.FAILED;
             }
-            limit.drained();
+            limit.drained(ExitCode.DONE);
             note("worker stopped"
                     + (drained == Drained.HANDED_BACK ? "; its unfinished steps go to other workers" : ""));
             return ExitCode.DONE;

@@ -6,7 +6,9 @@ import com.uber.m3.tally.RootScopeBuilder;
 import com.uber.m3.tally.Scope;
 import com.uber.m3.tally.ScopeCloseException;
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.step.ActivityHeartbeat;
 import io.flowcut.activities.base.step.Daemons;
+import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -22,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.bytedeco.javacpp.Pointer;
@@ -29,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The endpoint of a process: {@code /metrics} for Prometheus, {@code /healthz} (the process lives) and {@code /readyz} (it
+ * The endpoint of a process: {@code /metrics} for Prometheus, {@code /healthz} (the process can compute) and {@code /readyz} (it
  * should get work); and all that it holds open.
  */
 final class Endpoint implements AutoCloseable {
@@ -43,6 +47,7 @@ final class Endpoint implements AutoCloseable {
     final Readiness readiness = new Readiness();
     final Scope scope;
     final HttpServer server;
+    final CountDownLatch failureScraped = new CountDownLatch(1);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final ExecutorService threads = Executors.newFixedThreadPool(2, Daemons.named("flowcut-metrics"));
 
@@ -50,8 +55,11 @@ final class Endpoint implements AutoCloseable {
     Endpoint(MetricsConfig config, Duration interval) {
         showProcess();
         server = listen(config);
-        server.createContext("/metrics", exchange -> answer(exchange, 200, METRICS, registry.scrape()));
-        server.createContext("/healthz", exchange -> answer(exchange, 200, TEXT, "ok\n"));
+        server.createContext("/metrics", this::scrape);
+        server.createContext("/healthz", exchange -> {
+            Optional<String> failure = DeviceWatch.PROCESS.failure();
+            answer(exchange, failure.isEmpty() ? 200 : 503, TEXT, failure.orElse("ok") + "\n");
+        });
         server.createContext("/readyz", exchange -> {
             List<String> lines = readiness.troubles();
             String text = lines.isEmpty() ? "ready" : String.join("\n", lines);
@@ -61,10 +69,20 @@ final class Endpoint implements AutoCloseable {
         server.start();
         GpuMetrics.bind(registry, GpuMetrics::read);
         Metric.READY.gauge(registry, () -> readiness.troubles().isEmpty() ? 1 : 0);
+        Metric.DEVICE_FAILED.gauge(registry, () -> DeviceWatch.PROCESS.failure().isPresent() ? 1 : 0);
+        Metric.SILENCE.gauge(registry, () -> ActivityHeartbeat.longestSilence().toSeconds());
         scope = new RootScopeBuilder()
                 .reporter(new MicrometerClientStatsReporter(registry))
                 .reportEvery(com.uber.m3.util.Duration.ofMillis((double) interval.toMillis()));
         readiness.start(interval);
+    }
+
+    private void scrape(HttpExchange exchange) throws IOException {
+        boolean failed = DeviceWatch.PROCESS.failure().isPresent();
+        answer(exchange, 200, METRICS, registry.scrape());
+        if (failed) {
+            failureScraped.countDown();
+        }
     }
 
     private void showProcess() {

@@ -26,6 +26,8 @@ enum Metric {
     FAILURES("flowcut_failures_total"),
     /** Activities that run now. */
     ACTIVITIES_IN_WORK("flowcut_activities_in_work"),
+    /** The longest time for which one of them has shown no progress. */
+    SILENCE("flowcut_silence_seconds"),
     /** Bytes of artifacts that steps read and wrote. */
     ARTIFACT_BYTES("flowcut_artifact_bytes_total"),
     /** Artifacts that steps read and wrote. */
@@ -48,6 +50,8 @@ enum Metric {
     DISK_FREE("flowcut_disk_free_bytes"),
     /** 1 while /readyz says ready. */
     READY("flowcut_ready"),
+    /** 1 from the failure of a device until the worker exits. */
+    DEVICE_FAILED("flowcut_device_failed"),
     /** Memory of a GPU; kind is used or total. */
     GPU_MEMORY("flowcut_gpu_memory_bytes"),
     /** Share of the last second that the GPU worked. */

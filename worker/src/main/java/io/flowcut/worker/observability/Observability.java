@@ -1,5 +1,6 @@
 package io.flowcut.worker.observability;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.StorageListener;
@@ -31,6 +32,8 @@ public final class Observability implements AutoCloseable {
 
     /** MiB that must be free on the disks of a worker that is ready. */
     private static final long MIN_FREE_DISK = 512;
+
+    private static final Duration LAST_SCRAPE = Duration.ofSeconds(20);
 
     private final Optional<Endpoint> endpoint;
     private final Optional<Tracing> tracing;
@@ -106,6 +109,13 @@ public final class Observability implements AutoCloseable {
     /** From now on the process is not ready: it stops. */
     public void draining() {
         endpoint.ifPresent(on -> on.readiness.drain());
+    }
+
+    /** Waits until the metrics were read after the failure of the device, or for a little longer than the chart's interval between two readings. */
+    public void awaitScrape() {
+        if (endpoint.isPresent()) {
+            var unused = Uninterruptibles.awaitUninterruptibly(endpoint.get().failureScraped, LAST_SCRAPE);
+        }
     }
 
     /** Counts what goes in and out of storage. */

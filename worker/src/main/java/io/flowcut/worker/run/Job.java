@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.service.FlowCutWorker;
@@ -147,7 +148,10 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
                             new FlowCutWorker(service, storage.artifacts(), config.worker(), steps, diskFull::set)) {
                 Opened opened = new Opened(config, service, steps, staging, started, listener::note);
                 Submission<?, T> submission = local.during("preparing", () -> kind.submission(opened));
-                return work(opened, submission, worker, local, () -> failIfFull(diskFull.get()));
+                return work(opened, submission, worker, local, () -> {
+                    failIfFull(diskFull.get());
+                    failIfDeviceFailed();
+                });
             }
         }
     }
@@ -178,6 +182,12 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
         worker.beginToClose();
         return result.map(
                 made -> local.during("publishing", () -> submission.finish().apply(made)));
+    }
+
+    private static void failIfDeviceFailed() {
+        DeviceWatch.PROCESS.failure().ifPresent(why -> {
+            throw new FlowCutException(ErrorType.DEVICE, why + "; the same command resumes from what is finished");
+        });
     }
 
     /** The user is there to make room, so minutes of retries would only hide the cause. */

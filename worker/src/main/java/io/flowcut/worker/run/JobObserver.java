@@ -56,9 +56,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the service, and the workflows of one job, once how far the job is. */
 final class JobObserver {
+    private static final Logger LOG = LoggerFactory.getLogger(JobObserver.class);
+
     /** Videos in work that are asked one by one. */
     private static final int MOST_ASKED = 50;
 
@@ -130,7 +134,28 @@ final class JobObserver {
                 case SELF_TRAINING -> selfTraining();
             };
         } catch (WorkflowException | StatusRuntimeException e) {
+            try {
+                countWithoutWorkers(execution);
+            } catch (WorkflowException | StatusRuntimeException | DataConverterException unreadable) {
+                LOG.debug("the history of {} cannot be read", id, unreadable);
+            }
             return status("running", "", JobStatus.NO_WORKER);
+        }
+    }
+
+    private void countWithoutWorkers(WorkflowExecutionDescription workflow) {
+        switch (JobKind.of(workflow.getWorkflowType())) {
+            case LABELLING -> videos = RecordedVideos.of(client, workflow).orElse(null);
+            case TRAINING ->
+                heartbeat(workflow, "TrainLeg", LegHeartbeat.class)
+                        .filter(leg -> leg.step() > 0)
+                        .ifPresent(leg -> work = new Work("steps trained", leg.step(), 0));
+            case SELF_TRAINING ->
+                workflow.getRawDescription().getPendingChildrenList().stream()
+                        .findFirst()
+                        .flatMap(child -> describe(child.getWorkflowId()))
+                        .ifPresent(this::countWithoutWorkers);
+            case ASSEMBLING -> {}
         }
     }
 

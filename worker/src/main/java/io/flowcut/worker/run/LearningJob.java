@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.report.RunSummary;
@@ -17,7 +18,13 @@ import java.util.function.Function;
 public record LearningJob(List<String> inputs, String name, String out) implements Job.Kind<LearningJob.Learned> {
 
     /** @param summary run.json of the model's labels */
-    public record Learned(SelfTrainResult result, RunSummary summary, String report) {}
+    public record Learned(SelfTrainResult result, RunSummary summary, String report) {
+        static Learned read(SelfTrainResult result, FileSystem files, Location labels) {
+            RunSummary summary = CorrectedOutput.summary(files, labels, RunSummary.class);
+            return new Learned(
+                    result, summary, labels.resolve(OutputNames.REPORT).toString());
+        }
+    }
 
     /** The next round for an output folder, from its corrections. Its settings need {@code prompts.learn}. */
     public static LearningJob again(String out, String name) {
@@ -33,10 +40,8 @@ public record LearningJob(List<String> inputs, String name, String out) implemen
     public Job.Submission<?, Learned> submission(Job.Opened job) {
         job.checkedPipeline();
         Location root = RunFolder.root(out);
-        Function<SelfTrainResult, Learned> finish = result -> {
-            RunSummary summary = CorrectedOutput.summary(job.storage().files(), root, RunSummary.class);
-            return new Learned(result, summary, root.resolve(OutputNames.REPORT).toString());
-        };
+        Function<SelfTrainResult, Learned> finish =
+                result -> Learned.read(result, job.storage().files(), root);
         return Submissions.selfTraining(job.config(), inputs, out, name, Optional.empty(), /* replace= */ true, finish);
     }
 }

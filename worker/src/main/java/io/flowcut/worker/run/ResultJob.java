@@ -1,9 +1,12 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.TemporalService;
+import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -31,6 +34,24 @@ public record ResultJob(TemporalService service, FlowCutConfig config) {
         LocalProgress local = new LocalProgress(listener::note);
         return Job.follow(service, id, DatasetResult.class, listener, stop, () -> {})
                 .map(result -> local.during("publishing", () -> write(id, request, copy, result, local.progress())));
+    }
+
+    /** Whether a job learns a model. Its workers finish its output themselves. */
+    public boolean learns(String id) {
+        return JobKind.of(new Jobs(service.client()).describe(id).getWorkflowType()) == JobKind.SELF_TRAINING;
+    }
+
+    /** Follows such a job to its end, as {@link #finish} does. */
+    public Optional<LearningJob.Learned> awaitLearned(String id, Job.Listener listener, StopSignal stop) {
+        return Job.follow(service, id, SelfTrainResult.class, listener, stop, () -> {})
+                .map(result -> {
+                    try (AnyFiles files = new AnyFiles(config.storage().options(""))) {
+                        return LearningJob.Learned.read(
+                                result,
+                                files,
+                                Location.of(result.predicted().annotations()).parent());
+                    }
+                });
     }
 
     private LabelJob.Labelled write(

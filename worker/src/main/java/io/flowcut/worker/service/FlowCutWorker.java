@@ -32,6 +32,7 @@ public final class FlowCutWorker implements AutoCloseable {
 
     private final WorkerFactory factory;
     private final UnfinishedSteps unfinished;
+    private final TrainingNotice trainingNotice = new TrainingNotice();
     private final QueueWorkers workers;
 
     /**
@@ -55,6 +56,7 @@ public final class FlowCutWorker implements AutoCloseable {
         unfinished = new UnfinishedSteps(client);
         List<WorkerInterceptor> interceptors = new ArrayList<>(inner);
         interceptors.addAll(workers.interceptors());
+        interceptors.add(trainingNotice);
         interceptors.add(unfinished);
         WorkerFactoryOptions.Builder options = WorkerFactoryOptions.newBuilder();
         options.setWorkerInterceptors(interceptors.toArray(WorkerInterceptor[]::new));
@@ -89,6 +91,7 @@ public final class FlowCutWorker implements AutoCloseable {
      */
     public Drained drain(Duration grace) {
         long end = System.nanoTime() + grace.toNanos();
+        trainingNotice.give();
         workers.finishChunks(end);
         factory.shutdown();
         factory.awaitTermination(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);

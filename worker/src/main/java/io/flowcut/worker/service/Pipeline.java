@@ -1,6 +1,7 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import java.util.List;
@@ -53,7 +54,10 @@ public interface Pipeline {
 
         @Override
         public void close() {
-            release.run();
+            // Unloading a network would fail, or wait for a call that never returns.
+            if (DeviceWatch.PROCESS.failure().isEmpty()) {
+                release.run();
+            }
         }
     }
 }

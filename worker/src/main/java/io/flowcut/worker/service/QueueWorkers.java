@@ -86,11 +86,23 @@ final class QueueWorkers extends AroundActivities {
 
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        return switch (setup) {
-            case CLUSTER -> List.of(this, new NewerWorker(), Capacity.countedBy(slotsOfAll::last));
-            case ALONE_WITH_S3 -> List.of(this, new NewerWorker(), Capacity.offering(VIDEOS_BESIDE_S3));
-            case ALONE_ON_DISK -> List.of(this, new NewerWorker());
-        };
+        List<WorkerInterceptor> all =
+                new ArrayList<>(List.of(new DeviceGuard(this::polls, this::takeNoMoreWork), this, new NewerWorker()));
+        if (setup == Setup.CLUSTER) {
+            all.add(Capacity.countedBy(slotsOfAll::last));
+        } else if (setup == Setup.ALONE_WITH_S3) {
+            all.add(Capacity.offering(VIDEOS_BESIDE_S3));
+        }
+        return all;
+    }
+
+    private boolean polls(String queue) {
+        return workers.stream().anyMatch(worker -> worker.getTaskQueue().equals(queue));
+    }
+
+    private void takeNoMoreWork() {
+        beginning.forEach(ClosingSlots::close);
+        suspend();
     }
 
     /**
@@ -111,7 +123,9 @@ final class QueueWorkers extends AroundActivities {
         for (WorkerQueue queue : polled) {
             ClosingSlots slots = new ClosingSlots(slots(queue, config));
             beginning.add(slots);
-            WorkerOptions.Builder options = options().setWorkerTuner(slots.tuner());
+            WorkerOptions.Builder options = options()
+                    .setWorkerTuner(slots.tuner())
+                    .setIdentity(SlotCount.identity(factory.getWorkflowClient(), slots(queue, config)));
             if (queue == WorkerQueue.TRAINING) {
                 // It may take hours: a heartbeat that is refused tells it to leave a checkpoint to another worker.
                 options.setAllowActivityHeartbeatDuringShutdown(false);
@@ -204,12 +218,11 @@ final class QueueWorkers extends AroundActivities {
     protected ActivityOutput around(
             ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
         String queue = context.getInfo().getActivityTaskQueue();
-        boolean ours = workers.stream().anyMatch(worker -> worker.getTaskQueue().equals(queue));
         // No step on the same host follows one of the CPU queue.
         boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);
         Supplier<ActivityOutput> timed = chunk ? () -> chunksIdle.during(activity) : activity;
         try {
-            return ours ? idle.during(timed) : activity.get();
+            return polls(queue) ? idle.during(timed) : activity.get();
         } catch (ApplicationFailure e) {
             String message = String.valueOf(e.getOriginalMessage());
             if (!e.isNonRetryable() && FULL.matcher(message).find()) {

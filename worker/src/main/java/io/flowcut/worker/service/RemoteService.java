@@ -9,12 +9,15 @@ import io.temporal.api.enums.v1.TaskQueueType;
 import io.temporal.api.taskqueue.v1.TaskQueue;
 import io.temporal.api.workflowservice.v1.DescribeNamespaceRequest;
 import io.temporal.api.workflowservice.v1.DescribeTaskQueueRequest;
+import io.temporal.api.workflowservice.v1.GetSystemInfoRequest;
 import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc;
 import io.temporal.client.WorkflowClient;
 import io.temporal.serviceclient.WorkflowServiceStubs;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /** A Temporal service on the network. Workflows on it outlive this process. */
@@ -35,7 +38,7 @@ public final class RemoteService implements TemporalService {
     public RemoteService(TemporalConnection connection, Observability observability) {
         this.connection = connection;
         stubs = WorkflowServiceStubs.newServiceStubs(observability
-                .configure(connection.stubsOptions().setRpcQueryTimeout(CONNECT))
+                .configure(connection.stubsOptions().setRpcQueryTimeout(CONNECT).setSystemInfoTimeout(CONNECT))
                 .build());
         try {
             stubs.connect(CONNECT);
@@ -70,7 +73,10 @@ public final class RemoteService implements TemporalService {
                 ErrorType.SERVICE, "the Temporal service at " + connection.address() + " " + cause, e);
     }
 
-    private static String reason(StatusRuntimeException e) {
+    static String reason(StatusRuntimeException e) {
+        if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "the call timed out";
+        }
         Throwable cause = ExceptionUtils.getRootCause(e);
         return cause == e ? String.valueOf(e.getStatus().getDescription()) : String.valueOf(cause.getMessage());
     }
@@ -94,6 +100,33 @@ public final class RemoteService implements TemporalService {
                 default -> Optional.ofNullable(refused(e).getMessage());
             };
         }
+    }
+
+    /** Whether a failure is that of a service which is starting or busy. */
+    public static boolean mayPass(FlowCutException failure) {
+        Status.Code code = Status.fromThrowable(failure).getCode();
+        // A server that is starting answers its health check with "not serving".
+        return code == Status.Code.UNAVAILABLE
+                || code == Status.Code.DEADLINE_EXCEEDED
+                || failure.getCause() instanceof IllegalStateException;
+    }
+
+    /** Says so if the server is too old for autoscaling. */
+    public Optional<String> backlogWarning() {
+        try {
+            return backlogWarning(ask().getSystemInfo(GetSystemInfoRequest.getDefaultInstance())
+                    .getServerVersion());
+        } catch (StatusRuntimeException e) {
+            return Optional.of("the server does not tell its version: " + reason(e));
+        }
+    }
+
+    static Optional<String> backlogWarning(String version) {
+        Matcher minor = Pattern.compile("1\\.([0-9]{1,3})\\.").matcher(version);
+        return minor.lookingAt() && Integer.parseInt(minor.group(1)) < 28
+                ? Optional.of("Temporal " + version
+                        + " reports no backlog to KEDA, which needs 1.28 or newer to start workers")
+                : Optional.empty();
     }
 
     public TemporalConnection connection() {

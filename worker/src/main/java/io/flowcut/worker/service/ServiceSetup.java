@@ -98,8 +98,7 @@ public final class ServiceSetup {
     }
 
     private static FlowCutException refused(String what, StatusRuntimeException e, String hint) {
-        return new FlowCutException(
-                ErrorType.SERVICE, what + ": " + e.getStatus().getDescription() + hint, e);
+        return new FlowCutException(ErrorType.SERVICE, what + ": " + RemoteService.reason(e) + hint, e);
     }
 
     /**

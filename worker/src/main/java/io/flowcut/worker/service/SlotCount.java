@@ -13,20 +13,33 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Counts the slots of the larger of the queues {@code cpu} and {@code gpu}. Temporal names the workers that have polled a queue in the last minutes,
- * but not their slots, so each is taken to have as many as this one. Thread-safe.
+ * and each has its slots in that name. One of an earlier release is taken to have as many as this one. Thread-safe.
  */
 final class SlotCount {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotCount.class);
     private static final long PERIOD_SECONDS = 10;
+    private static final Pattern SLOTS = Pattern.compile(" slots=([0-9]{1,5})$");
 
     private volatile int slots;
     private boolean warned;
+
+    /** The name under which a worker with so many slots polls. */
+    static String identity(WorkflowClient client, int slots) {
+        return client.getOptions().getIdentity() + " slots=" + slots;
+    }
+
+    private static int slotsOf(String identity, int otherwise) {
+        Matcher named = SLOTS.matcher(identity);
+        return named.find() ? Integer.parseInt(named.group(1)) : otherwise;
+    }
 
     /** The last count. Workflows ask for it, and may not wait for the service. */
     int last() {
@@ -50,9 +63,9 @@ final class SlotCount {
     private void count(WorkflowClient client, int slotsEach) {
         try {
             // A worker whose slots are all taken polls for no activities, but still for workflow tasks.
-            int cpu = pollers(client, TaskQueues.CPU, TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW);
-            int gpu = pollers(client, TaskQueues.GPU, TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY);
-            slots = slotsEach * Math.max(1, Math.max(cpu, gpu));
+            int cpu = slots(client, slotsEach, TaskQueues.CPU, TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW);
+            int gpu = slots(client, slotsEach, TaskQueues.GPU, TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY);
+            slots = Math.max(slotsEach, Math.max(cpu, gpu));
             warned = false;
         } catch (StatusRuntimeException e) {
             if (!warned) {
@@ -62,13 +75,13 @@ final class SlotCount {
         }
     }
 
-    private static int pollers(WorkflowClient client, String queue, TaskQueueType type) {
+    private static int slots(WorkflowClient client, int slotsEach, String queue, TaskQueueType type) {
         DescribeTaskQueueRequest question = DescribeTaskQueueRequest.newBuilder()
                 .setNamespace(client.getOptions().getNamespace())
                 .setTaskQueue(TaskQueue.newBuilder().setName(queue))
                 .setTaskQueueType(type)
                 .build();
-        return (int) client
+        return client
                 .getWorkflowServiceStubs()
                 .blockingStub()
                 .withDeadlineAfter(PERIOD_SECONDS, TimeUnit.SECONDS)
@@ -77,6 +90,7 @@ final class SlotCount {
                 .stream()
                 .map(PollerInfo::getIdentity)
                 .distinct()
-                .count();
+                .mapToInt(identity -> slotsOf(identity, slotsEach))
+                .sum();
     }
 }

@@ -11,7 +11,6 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
-import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.propose.api.Networks;
@@ -62,27 +61,27 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
-        ComputeDevice device = new Devices(DEVICE_KEY, config.loop().device(), engines).of(Engines.PYTORCH);
-        Learner learner = architecture(config.network()).learner(config, clips, runtime(config), storage);
+        ComputeDevice device = new Devices(DEVICE_KEY, device(config), engines).of(Engines.PYTORCH);
+        Learner learner = Architectures.trainable(config.network()).learner(config, clips, runtime(config), storage);
         return DjlTrainingSession.open(engines, config.loop(), learner, device);
     }
 
-    private static Trainable architecture(NetworkConfig network) {
-        return Architectures.TRAINABLE.stream()
-                .filter(one -> one.trains(network))
-                .findFirst()
-                .orElseThrow();
+    /** A worker that was told to use a GPU does not fall back to the CPU for a training either. */
+    private String device(TrainingConfig config) {
+        String asked = config.loop().device();
+        return asked.equals("auto") && models.device().startsWith("gpu") ? models.device() : asked;
     }
 
     @Override
     public Optional<String> digestOfWeights(NetworkConfig network) {
         return Optional.of(network.weights())
                 .filter(weights -> !weights.isEmpty())
-                .map(weights -> architecture(network).digestOfWeights(weights, models.open(), storage.files()));
+                .map(weights ->
+                        Architectures.trainable(network).digestOfWeights(weights, models.open(), storage.files()));
     }
 
     private ModelRuntime runtime(TrainingConfig config) {
-        return new ModelRuntime(models.open(), DEVICE_KEY, config.loop().device(), models.threads());
+        return new ModelRuntime(models.open(), DEVICE_KEY, device(config), models.threads());
     }
 
     @Override

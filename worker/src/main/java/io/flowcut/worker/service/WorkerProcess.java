@@ -2,6 +2,7 @@ package io.flowcut.worker.service;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -101,10 +102,13 @@ public final class WorkerProcess implements AutoCloseable {
 
     /**
      * Takes no further work and waits for the steps at work, so long that {@link #close} still ends within {@code
-     * worker.gracePeriod}. Those that have not ended by then are handed back.
+     * worker.gracePeriod}. Those that have not ended by then are handed back, and all at once if the device has failed.
      */
     public FlowCutWorker.Drained drain() {
         observability.draining();
+        if (DeviceWatch.PROCESS.failure().isPresent()) {
+            return worker.drain(Duration.ZERO);
+        }
         Duration grace = Duration.ofSeconds(config.worker().gracePeriod());
         Duration half = grace.dividedBy(2);
         return worker.drain(grace.minus(half.compareTo(CLOSING) < 0 ? half : CLOSING));

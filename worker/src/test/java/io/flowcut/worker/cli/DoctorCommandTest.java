@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.Benchmark.Result;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.testing.TinyModels;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -80,6 +81,7 @@ class DoctorCommandTest extends CommandTest {
     @Tag("slow")
     void theBenchmarkMeasuresEveryNetworkAndGoesOnAfterOneThatFails() throws IOException {
         String cache = cacheWithANetwork();
+        TinyModels.addSam(folder.resolve("cache"));
         Path broken = Files.createDirectories(folder.resolve("cache/broken"));
         Files.copy(folder.resolve("cache/mine/card.json"), broken.resolve("card.json"));
         Files.writeString(broken.resolve("model.onnx"), "no model");
@@ -87,20 +89,31 @@ class DoctorCommandTest extends CommandTest {
         assertThat(run("doctor", "--benchmark", "--set", cache, "--set", "models.device=cpu"))
                 .isEqualTo(1);
 
-        assertThat(out.toString()).containsPattern("FAILED +broken .*model.onnx");
-        for (String name : List.of("flowcut-objectness", "flowcut-fusion", "flowcut-instances", "mine")) {
+        assertThat(out.toString())
+                .containsPattern("FAILED +broken .*model.onnx")
+                .containsPattern("ok +sam .*Tracking: cpu: ")
+                .contains("not tested: flow");
+        for (String name : List.of(
+                "flowcut-objectness",
+                "flowcut-fusion",
+                "flowcut-instances",
+                "mine",
+                "sam",
+                "train dinov2",
+                "train scene",
+                "train r50")) {
             assertThat(out.toString()).containsPattern("ok +" + name + " +cpu: [0-9.]+ frames/s, [0-9]+ MiB; no GPU");
         }
     }
 
     @Test
     void aGpuWhoseOutputsDifferFromThoseOfTheCpuFailsTheBenchmark() {
-        Result cpu = new Result(ComputeDevice.CPU, new float[] {3, 4}, 2, 5 << 20);
+        Result cpu = new Result(ComputeDevice.CPU, new float[] {3, 4}, 2, 5 << 20, Double.NaN);
         Function<float[], String> line =
-                output -> NetworkChecks.compare(new Result(new ComputeDevice(0), output, 50, 9 << 20), cpu);
+                output -> NetworkChecks.compare(new Result(new ComputeDevice(0), output, 50, 9 << 20, 0.8), cpu);
 
         assertThat(line.apply(new float[] {3, 4.05f}))
-                .isEqualTo("agreement 99.00%; gpu:0: 50.00 frames/s, 9 MiB; cpu: 2.00 frames/s, 5 MiB");
+                .isEqualTo("agreement 99.00%; gpu:0: 50.00 frames/s, 9 MiB, 80% busy; cpu: 2.00 frames/s, 5 MiB");
         for (float[] wrong : new float[][] {{4, 3}, {3, Float.NaN}, {3, 4, 0}}) {
             assertThatThrownBy(() -> line.apply(wrong)).hasMessageStartingWith("the outputs differ");
         }

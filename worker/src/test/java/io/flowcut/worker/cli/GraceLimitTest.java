@@ -25,7 +25,7 @@ class GraceLimitTest {
             Signals.GraceLimit limit = new Signals.GraceLimit();
             limit.begin(Duration.ofMillis(500), new Terminal(err, err, false));
             if (arguments[0].equals("drained")) {
-                limit.drained();
+                limit.drained(ExitCode.DONE);
             }
             if (arguments[0].equals("closed")) {
                 limit.close();

@@ -55,4 +55,10 @@ class StepMetricsTest {
                         "flowcut_gpu_utilisation_ratio{gpu=\"1\"} NaN");
         assertThat(GpuMetrics.parse("No devices were found\n")).isEqualTo(List.of());
     }
+
+    @Test
+    void namesEachGpuWithItsDriver() {
+        assertThat(GpuMetrics.describe("NVIDIA L4, 23034, 570.86.15\n"))
+                .containsExactly("NVIDIA L4 with 23034 MiB, driver 570.86.15");
+    }
 }

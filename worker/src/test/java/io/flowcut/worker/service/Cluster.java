@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -152,6 +153,25 @@ final class Cluster implements AutoCloseable {
                 : ProgramProcess.start(folder, name, own, arguments);
         workers.add(worker);
         return worker;
+    }
+
+    /** Keeps two workers alive, as a Deployment would, until a job has ended or a condition holds. */
+    void keepTwoWorkers(String job, BooleanSupplier enough) throws InterruptedException {
+        while (open(job) && !enough.getAsBoolean()) {
+            if (workers.stream().filter(ProgramProcess::alive).count() < 2) {
+                beginWorker();
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    /** The workers that have logged this text. */
+    List<ProgramProcess> workersSaying(String text) {
+        return workers.stream().filter(worker -> worker.err().contains(text)).toList();
+    }
+
+    List<HistoryEvent> history(String workflow) {
+        return client.fetchHistory(workflow).getEvents();
     }
 
     /** Waits for a job and finishes its output. */

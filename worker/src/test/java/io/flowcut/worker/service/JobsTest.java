@@ -94,10 +94,11 @@ class JobsTest {
 
     @Test
     void aJobWithTheDefaultParallelismOffersWorkForAllWorkersThatTemporalLists() throws Exception {
-        Path videos = videos(4, 2);
+        Path videos = videos(8, 2);
         WorkflowClient client = server.client();
         try (Cluster cluster = new Cluster(server, folder)) {
-            for (String identity : List.of("one", "another")) {
+            // One of an earlier release, which is taken to have the one slot of the CPU worker, and a larger one.
+            for (String identity : List.of("one", SlotCount.identity(client, 3))) {
                 var poll = PollActivityTaskQueueRequest.newBuilder()
                         .setNamespace("default")
                         .setTaskQueue(TaskQueue.newBuilder().setName(TaskQueues.GPU))
@@ -115,7 +116,7 @@ class JobsTest {
                             .takeWhile(event -> !event.hasWorkflowExecutionSignaledEventAttributes())
                             .filter(HistoryEvent::hasStartChildWorkflowExecutionInitiatedEventAttributes))
                     .as("videos begun before the first has ended")
-                    .hasSize(4);
+                    .hasSize(8);
         } finally {
             client.getWorkflowServiceStubs().shutdownNow();
         }
@@ -272,8 +273,16 @@ class JobsTest {
         Path videos = videos(19, 2);
         Path corrupt = Files.createFile(videos.resolve("corrupt.mp4"));
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker();
+            ProgramProcess first = cluster.worker();
             String job = cluster.submit(videos);
+            cluster.await(
+                    job, status -> status.videos() != null && status.videos().done() > 2);
+            assertThat(first.terminate(60)).isZero();
+            assertThat(cluster.run("status", job).out())
+                    .as("without any worker")
+                    .contains("no worker answers at the moment")
+                    .containsPattern("[1-9][0-9]? of 20 done, 1 failed");
+            cluster.worker();
             Cluster.Run result = cluster.result(job);
             assertThat(result.exitCode()).as(result.err()).isEqualTo(3);
             JsonNode summary = lastLine(result);
@@ -466,16 +475,35 @@ class JobsTest {
     }
 
     @Test
-    void aSubmissionThatLearnsClaimsNoNumberOfVideos() throws Exception {
+    void aSubmissionThatLearnsClaimsNoNumberOfVideosAndHasAResult() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            String labels = folder.resolve("labels").toString();
-            String out = cluster.out().toString();
-            Cluster.Run run = cluster.run("submit", folder.toString(), "--out", out, "--learn-from", labels, "--json");
+            cluster.beginWorker();
+            Path clips = folder.resolve("clips");
+            cluster.run("generate", "--clips", "1", "--frames", "4", "--size", "96x64", "--out", clips.toString());
+            Cluster.Run run = cluster.run(
+                    "submit",
+                    clips.resolve("frames").toString(),
+                    "--out",
+                    cluster.out().toString(),
+                    "--learn-from",
+                    clips.resolve("annotations.json").toString(),
+                    "--set=training.steps=2",
+                    "--set=training.batch=1",
+                    "--json");
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(lastLine(run).fieldNames()).toIterable().containsExactly("job", "state", "output");
-            // No worker of another test is to find it.
-            cluster.run("cancel", lastLine(run).get("job").asText());
+
+            Cluster.Run result = cluster.run("result", lastLine(run).get("job").asText());
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(result.out()).contains("learned from", "labelled 1 video");
         }
+    }
+
+    @Test
+    void aServerThatIsTooOldForAutoscalingIsNamed() {
+        assertThat(RemoteService.backlogWarning("1.27.2")).get().asString().contains("1.27.2", "KEDA");
+        assertThat(List.of("1.28.0", "1.100.1", ""))
+                .allMatch(version -> RemoteService.backlogWarning(version).isEmpty());
     }
 
     @Test

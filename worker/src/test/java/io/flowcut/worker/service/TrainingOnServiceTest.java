@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.service.EngineFaults.Fault;
+import io.flowcut.worker.service.EngineFaults.Site;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -25,14 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A training with the real model on a real Temporal server, by two worker processes of which one is killed. */
+/** A training with the real model on a real Temporal server, by two worker processes that are killed, stopped, or lose their device. */
 @Tag("slow")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class TrainingOnServiceTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path WEIGHTS = Path.of("model", "model.safetensors");
     private static final List<String> SETTINGS = List.of(
-            "training.steps=24",
+            "training.steps=40",
             "training.batch=1",
             "training.checkpointSteps=2",
             "training.device=cpu",
@@ -106,7 +108,7 @@ class TrainingOnServiceTest {
     }
 
     @Test
-    void oneOfTwoWorkersIsKilledInALegAndTheOtherEndsWithTheSameWeights() throws Exception {
+    void afterAKillANoticeAndFailuresOfDevicesItEndsWithTheSameWeights() throws Exception {
         makeDataset();
         succeed(with(List.of(
                 "train",
@@ -117,6 +119,8 @@ class TrainingOnServiceTest {
         try (RealTemporal server = RealTemporal.start(folder);
                 Cluster cluster = new Cluster(server, folder)) {
             WorkflowClient client = server.client();
+            EngineFaults faults = new EngineFaults(cluster, folder);
+            cluster.with("FLOWCUT_WORKER_GRACE_PERIOD", "13");
             cluster.beginWorker();
             cluster.beginWorker();
             for (ProgramProcess worker : cluster.workers()) {
@@ -137,20 +141,37 @@ class TrainingOnServiceTest {
             killed.kill();
             assertThat(status.get("state").asText()).isEqualTo("running");
             assertThat(status.get("stage").asText()).isEqualTo("train");
-            assertThat(status.get("total").asInt()).isEqualTo(24);
+            assertThat(status.get("total").asInt()).isEqualTo(40);
             assertThat(status.at("/training/loss").asDouble()).isPositive();
             assertThat(status.get("etaSeconds").asDouble()).isPositive();
             assertThat(cluster.run("retry-failed", id).err()).contains("is a training");
 
+            cluster.beginWorker();
+            awaitStep(cluster, id, status.get("done").asInt() + 6);
+            ProgramProcess notified = atWork(cluster, client, id);
+            assertThat(notified.terminate(15)).as(notified::err).isZero();
+            assertThat(notified.err())
+                    .as("the leg has ended by itself, with its checkpoint")
+                    .doesNotContain("handed back");
+
+            faults.order(Site.TRAINING, Fault.PASSING, Fault.OUT_OF_MEMORY, Fault.STICKY, Fault.HANG);
+            cluster.keepTwoWorkers(id, () -> false);
             TrainingResult result = client.newUntypedWorkflowStub(id).getResult(TrainingResult.class);
-            assertThat(result.bestRound().steps()).isEqualTo(24);
-            assertThat(cluster.workers()).filteredOn(ProgramProcess::alive).hasSize(1);
+            assertThat(result.bestRound().steps()).isEqualTo(40);
+            assertThat(faults.waiting()).isEmpty();
+            assertThat(cluster.workersSaying("the device has failed")).hasSize(2);
+            for (ProgramProcess broken : cluster.workersSaying("the device has failed")) {
+                assertThat(broken.waitFor(60)).as(broken::err).isEqualTo(4);
+            }
             assertThat(cluster.out().resolve(WEIGHTS))
                     .hasSameBinaryContentAs(folder.resolve("plain").resolve(WEIGHTS));
 
+            assertThat(cluster.out().resolve("model/model.onnx"))
+                    .hasSameBinaryContentAs(folder.resolve("plain/model/model.onnx"));
+
             Cluster.Run shown = cluster.run("status", id);
             assertThat(shown.exitCode()).isZero();
-            assertThat(shown.out()).contains("state    done", "steps    24 of 24", "best     AP50");
+            assertThat(shown.out()).contains("state    done", "steps    40 of 40", "best     AP50");
             awaitListed(cluster, id);
             assertThat(cluster.run("result", id).err()).contains("is a training");
         }
@@ -160,11 +181,11 @@ class TrainingOnServiceTest {
     private static void awaitListed(Cluster cluster, String id) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         Cluster.Run listed = cluster.run("status");
-        while (!(listed.out().contains(id) && listed.out().contains("24/24")) && System.nanoTime() < end) {
+        while (!(listed.out().contains(id) && listed.out().contains("40/40")) && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(200);
             listed = cluster.run("status");
         }
-        assertThat(listed.out()).as(listed.err()).contains(id, "24/24", "done");
+        assertThat(listed.out()).as(listed.err()).contains(id, "40/40", "done");
         assertThat(cluster.run("status", "--json").lastLine()).contains("{\"job\":\"" + id);
     }
 }

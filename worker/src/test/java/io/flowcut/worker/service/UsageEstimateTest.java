@@ -61,6 +61,10 @@ class UsageEstimateTest {
     }
 
     private static void assertCounts(JsonNode estimate, Counted counted) {
+        assertThat(estimate.get("actionsPerSecond").asDouble()
+                        * 3600
+                        * estimate.get("hours").asDouble())
+                .isCloseTo(estimate.get("temporalActions").asDouble(), withinPercentage(1));
         assertThat(estimate.get("s3Requests").asLong()).isCloseTo(counted.requests(), withinPercentage(20));
         assertThat(estimate.get("temporalActions").asLong()
                         - estimate.get("heartbeats").asLong())

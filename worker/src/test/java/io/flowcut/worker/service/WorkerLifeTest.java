@@ -59,7 +59,7 @@ class WorkerLifeTest {
     }
 
     @Test
-    void aWorkerIsReadyOnlyWhileTemporalAnswers() throws Exception {
+    void aWorkerIsReadyOnlyWhileTemporalAnswersAndInitWaitsForIt() throws Exception {
         try (RealTemporal server = RealTemporal.start(folder);
                 Cluster cluster = new Cluster(server, folder)) {
             int port = RealTemporal.freePort();
@@ -67,12 +67,17 @@ class WorkerLifeTest {
             await(port, "/readyz", 200);
 
             server.kill();
+            ProgramProcess init = ProgramProcess.start(
+                    folder, "init", Map.of("TEMPORAL_ADDRESS", server.address()), List.of("temporal", "init"));
             assertThat(await(port, "/readyz", 503))
                     .contains("temporal: the Temporal service at " + server.address() + " does not answer");
             await(port, "/healthz", 200);
 
+            init.awaitError("trying again");
+
             server.start();
             await(port, "/readyz", 200);
+            assertThat(init.waitFor(60)).as(init::err).isZero();
             assertThat(worker.terminate(60)).as(worker::err).isZero();
         }
     }
@@ -133,7 +138,7 @@ class WorkerLifeTest {
     }
 
     /** Waits until a probe has this status; returns its text. */
-    private static String await(int port, String path, int status) throws Exception {
+    static String await(int port, String path, int status) throws Exception {
         HttpClient http = HttpClient.newHttpClient();
         HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .build();

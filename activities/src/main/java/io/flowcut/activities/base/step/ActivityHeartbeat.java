@@ -11,6 +11,8 @@ import io.temporal.client.ActivityWorkerShutdownException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -26,8 +28,11 @@ import org.slf4j.LoggerFactory;
  * minutes, for then it hangs.
  */
 public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private static final Set<ActivityHeartbeat> OPEN = ConcurrentHashMap.newKeySet();
     private static final Duration REPEAT = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
     private static final Logger log = LoggerFactory.getLogger(ActivityHeartbeat.class);
 
     /** Shared by all activities of the process; a repeated heartbeat is a hand-over to Temporal's own sender. */
@@ -55,6 +60,14 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         }
         repeats = REPEATER.scheduleWithFixedDelay(
                 this::repeat, REPEAT.toMillis(), REPEAT.toMillis(), TimeUnit.MILLISECONDS);
+        OPEN.add(this);
+    }
+
+    /** The longest time for which a running step of this process has not shown any progress. */
+    public static Duration longestSilence() {
+        long now = System.nanoTime();
+        return Duration.ofNanos(
+                OPEN.stream().mapToLong(step -> now - step.lastNanos).reduce(0, Math::max));
     }
 
     /** One at a time with the reports, or an older one might be the last that the service hears of. */
@@ -175,6 +188,7 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
 
     @Override
     public void close() {
+        OPEN.remove(this);
         repeats.cancel(false);
     }
 }

@@ -21,6 +21,9 @@ public final class Devices {
     /** Of the process, since one command may make several runtimes. */
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
+    /** Of the process too. An engine that had a GPU once keeps it, so that a later fault does not move its work to the CPU. */
+    private static final Map<String, Optional<String>> OBSTACLES = new ConcurrentHashMap<>();
+
     private final String key;
     private final String setting;
     private final Supplier<Cuda> cuda;
@@ -32,7 +35,12 @@ public final class Devices {
      * @throws FlowCutException of type Config when it asks for a GPU that no engine can use
      */
     public Devices(String key, String setting, Engines engines) {
-        this(key, setting, Cuda::ofThisMachine, name -> engines.cudaObstacle(name, gpu(setting)));
+        this(
+                key,
+                setting,
+                Cuda::ofThisMachine,
+                name -> OBSTACLES.computeIfAbsent(
+                        name + " " + gpu(setting), any -> engines.cudaObstacle(name, gpu(setting))));
     }
 
     /** @param engineObstacles by the name of an engine, why it cannot use CUDA */
@@ -40,9 +48,7 @@ public final class Devices {
         this.key = key;
         this.setting = setting;
         this.cuda = cuda;
-        // An answer takes a kernel on the GPU.
-        Map<String, Optional<String>> known = new ConcurrentHashMap<>();
-        this.engineObstacles = engine -> known.computeIfAbsent(engine, engineObstacles);
+        this.engineObstacles = engineObstacles;
         if (!setting.matches("auto|cpu|gpu(:[0-9]{1,2})?")) {
             throw FlowCutException.config(key + ": " + setting + " is not allowed; allowed: auto, cpu, gpu or gpu:N");
         }
@@ -69,6 +75,17 @@ public final class Devices {
     public Optional<String> obstacle(String engine) {
         Cuda found = cuda.get();
         return found.gpus() == 0 ? found.obstacle() : engineObstacles.apply(engine);
+    }
+
+    /** How this machine's GPU fails, if it is broken and does not merely lack a library. Empty where the CPU is asked for. */
+    public Optional<String> fault() {
+        return setting.equals("cpu")
+                ? Optional.empty()
+                : Engines.ALL.stream()
+                        .map(this::obstacle)
+                        .flatMap(Optional::stream)
+                        .filter(EngineFailures::isOfDevice)
+                        .findFirst();
     }
 
     /** @throws FlowCutException of type Config when it cannot use the GPU that is asked for */

@@ -24,8 +24,15 @@ public final class EngineFailures {
             "status_alloc_failed",
             "is smaller than requested bytes");
 
-    private static final List<String> DEVICE_FAILURES =
-            List.of("cuda error", "cuda failure", "cudnn_status", "cublas_status", "no cuda gpus");
+    private static final List<String> DEVICE_FAILURES = List.of(
+            "cuda error",
+            "cuda failure",
+            "cuda driver error",
+            "cuda api call failed",
+            "cudnn_status",
+            "cudnn_backend_api_failed",
+            "cublas_status",
+            "no cuda gpus");
 
     private EngineFailures() {}
 
@@ -46,8 +53,19 @@ public final class EngineFailures {
         if (isOutOfMemory(thrown)) {
             return Optional.of(ErrorType.OUT_OF_MEMORY);
         }
-        boolean ofDevice = says(thrown, DEVICE_FAILURES) && !says(thrown, List.of("no kernel image"));
-        return ofDevice ? Optional.of(ErrorType.DEVICE) : Optional.empty();
+        return isOfDevice(thrown) ? Optional.of(ErrorType.DEVICE) : Optional.empty();
+    }
+
+    static boolean isOfDevice(Throwable thrown) {
+        return ExceptionUtils.stream(thrown)
+                .map(cause -> String.valueOf(cause.getMessage()))
+                .anyMatch(EngineFailures::isOfDevice);
+    }
+
+    /** A GPU that an engine has no kernels for is not broken. */
+    static boolean isOfDevice(String message) {
+        String words = message.toLowerCase(Locale.ROOT);
+        return DEVICE_FAILURES.stream().anyMatch(words::contains) && !words.contains("no kernel image");
     }
 
     /** Whether an engine says, in its own words, that memory ran out. */

@@ -85,7 +85,7 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
     private <T> T runHere(String inputs, Function<N, T> work) {
         use.readLock().lock();
         try {
-            return work.apply(load());
+            return DeviceWatch.PROCESS.during(name, () -> work.apply(load()));
         } catch (FlowCutException | StepStoppedException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -104,6 +104,7 @@ public final class Network<N extends AutoCloseable> implements AutoCloseable {
         }
         if (loaded == null) {
             Placement where = placement.get();
+            DeviceWatch.PROCESS.uses(where);
             releaseCache.run();
             long start = System.nanoTime();
             try {

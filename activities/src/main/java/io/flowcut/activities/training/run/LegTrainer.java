@@ -10,6 +10,7 @@ import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -28,12 +29,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes steps of a training. The state of the session goes into the store every {@code training.checkpointSteps}, at the end
  * and when the leg is stopped; a killed process loses the steps since.
  */
 public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength length) {
+    private static final Logger LOG = LoggerFactory.getLogger(LegTrainer.class);
 
     /**
      * How long a leg of training is: long enough that opening the session costs little of it, short enough that the
@@ -71,6 +75,39 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
      * @throws StepStoppedException when this process shall not go on but another one will
      */
     public LegResult run(LegRequest request, Consumer<LegHeartbeat> progress) {
+        TrainingConfig fitted = request.config();
+        while (true) {
+            try {
+                return run(request, fitted, progress);
+            } catch (FlowCutException e) {
+                if (e.type() != ErrorType.OUT_OF_MEMORY || fitted.loop().batch() == 1) {
+                    throw e;
+                }
+                fitted = withSmallerBatch(fitted);
+                LOG.warn(
+                        "{}; going on from the last checkpoint with training.batch={} and training.accumulation={}",
+                        e.getMessage(),
+                        fitted.loop().batch(),
+                        fitted.loop().accumulation());
+            }
+        }
+    }
+
+    /** Half the batch, or for an odd one its largest divisor, so that a step still takes the same clips. */
+    private static TrainingConfig withSmallerBatch(TrainingConfig config) {
+        TrainingLoopConfig loop = config.loop();
+        int divisor = 2;
+        while (loop.batch() % divisor != 0) {
+            divisor++;
+        }
+        Map<String, Integer> smaller =
+                Map.of("batch", loop.batch() / divisor, "accumulation", loop.accumulation() * divisor);
+        return new TrainingConfig(
+                config.network(), Settings.with(loop, smaller), config.augmentation(), config.rounds());
+    }
+
+    /** @param fitted the settings of the request with a batch that may fit into memory; the checkpoints stay those of the request */
+    private LegResult run(LegRequest request, TrainingConfig fitted, Consumer<LegHeartbeat> progress) {
         Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.from());
         // An attempt before this one may have come further.
         Optional<RoundState> further =
@@ -78,9 +115,10 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         long start = System.nanoTime();
         WallClock clock = new WallClock();
         try (ClipSource clips =
-                        DataWait.during(() -> backend.clips(request.data().uri(), request.config()));
-                TrainingSession session = backend.session(request.config(), clips)) {
-            Leg leg = new Leg(request, checkpoints, session, clock, further.orElse(request.from()));
+                        DataWait.during(() -> backend.clips(request.data().uri(), fitted));
+                TrainingSession session = backend.session(fitted, clips)) {
+            Leg leg = new Leg(
+                    request, fitted.loop().batch(), checkpoints, session, clock, further.orElse(request.from()));
             Optional<String> trouble = leg.train(progress, System.nanoTime() - start);
             boolean arrived = trouble.isEmpty() && leg.state.step() == request.until();
             Optional<ArtifactRef> model =
@@ -95,6 +133,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         private static final double NEWEST = 0.1;
 
         private final long until;
+        private final int batch;
         private final TrainingLoopConfig loop;
         private final Checkpoints checkpoints;
         private final TrainingSession session;
@@ -107,8 +146,15 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         /** The state that is kept. */
         private RoundState state;
 
-        Leg(LegRequest request, Checkpoints checkpoints, TrainingSession session, WallClock clock, RoundState from) {
+        Leg(
+                LegRequest request,
+                int batch,
+                Checkpoints checkpoints,
+                TrainingSession session,
+                WallClock clock,
+                RoundState from) {
             until = request.until();
+            this.batch = batch;
             loop = request.config().loop();
             this.checkpoints = checkpoints;
             this.session = session;
@@ -184,6 +230,9 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 values.put("train/learningRate", step.learningRate());
                 values.put("train/gradientNorm", step.gradientNorm());
                 values.put("train/stepSeconds", step.seconds());
+                if (batch < loop.batch()) {
+                    values.put("train/reducedBatch", (double) batch);
+                }
                 points.add(new Curve.Point(step.step(), System.currentTimeMillis(), values));
             }
         }

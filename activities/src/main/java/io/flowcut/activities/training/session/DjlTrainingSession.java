@@ -12,8 +12,10 @@ import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.activities.models.runtime.EngineFailures;
 import io.flowcut.activities.models.runtime.Engines;
+import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.models.trained.ModelDescription;
@@ -82,7 +84,9 @@ public final class DjlTrainingSession implements TrainingSession {
             Engines engines, TrainingLoopConfig loop, Learner learner, ComputeDevice device) {
         // DJL's PyTorch engine has no BFLOAT16.
         boolean exact = !device.djl().isGpu() || loop.precision().equals("fp32");
-        NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(device.djl());
+        Placement placement = new Placement(engines, Engines.PYTORCH, device, engines.threads());
+        DeviceWatch.PROCESS.uses(placement);
+        NDManager manager = placement.newManager();
         try {
             return new DjlTrainingSession(loop, learner, manager, exact ? DataType.FLOAT32 : DataType.FLOAT16);
         } catch (RuntimeException e) {
@@ -104,6 +108,10 @@ public final class DjlTrainingSession implements TrainingSession {
 
     @Override
     public StepReport advance() {
+        return DeviceWatch.PROCESS.during("a training step", this::takeStep);
+    }
+
+    private StepReport takeStep() {
         long start = System.nanoTime();
         try (NDManager scope = manager.newSubManager()) {
             while (true) {
@@ -128,6 +136,9 @@ public final class DjlTrainingSession implements TrainingSession {
             if (EngineFailures.isOutOfMemory(e)) {
                 throw new FlowCutException(
                         ErrorType.OUT_OF_MEMORY, "memory does not suffice for training.batch: " + loop.batch(), e);
+            }
+            if (EngineFailures.passing(e).isPresent()) {
+                throw new FlowCutException(ErrorType.DEVICE, "step " + (step + 1) + ": " + EngineFailures.reason(e), e);
             }
             throw e;
         } finally {

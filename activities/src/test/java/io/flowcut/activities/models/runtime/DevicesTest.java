@@ -114,4 +114,17 @@ class DevicesTest {
                 .contains("LD_LIBRARY_PATH", "/usr/local/nvidia/lib64");
         assertThat(Cuda.obstacle("libcuda-absent.so.1", false)).isEmpty();
     }
+
+    @Test
+    void aGpuThatFailsItsKernelIsBrokenAndOneThatLacksALibraryIsNot() {
+        Function<String, Devices> broken = setting -> new Devices(
+                "models.device",
+                setting,
+                () -> new Cuda(1, Optional.empty()),
+                engine -> Optional.of("CUDA error: uncorrectable ECC error encountered"));
+
+        assertThat(broken.apply("auto").fault()).get().asString().contains("ECC");
+        assertThat(broken.apply("cpu").fault()).isEmpty();
+        assertThat(devices("auto", 1).fault()).isEmpty();
+    }
 }

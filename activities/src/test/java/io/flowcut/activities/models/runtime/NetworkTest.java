@@ -124,6 +124,8 @@ class NetworkTest {
                 .contains(ErrorType.DEVICE);
         assertThat(EngineFailures.passing(new RuntimeException("CUDNN failure 4: CUDNN_STATUS_EXECUTION_FAILED")))
                 .contains(ErrorType.DEVICE);
+        assertThat(EngineFailures.passing(new RuntimeException("CUDNN_FE failure 11: CUDNN_BACKEND_API_FAILED")))
+                .contains(ErrorType.DEVICE);
         assertThat(EngineFailures.passing(new RuntimeException("shape '[1, 8]' is invalid for input of size 9")))
                 .isEmpty();
         assertThat(EngineFailures.passing(

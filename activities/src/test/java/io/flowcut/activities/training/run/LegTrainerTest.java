@@ -302,4 +302,22 @@ class LegTrainerTest {
 
         assertThat(backend.steps).hasValue(20);
     }
+
+    @Test
+    void outOfMemoryItGoesOnFromItsCheckpointWithHalfTheBatchAndTheSameClips() {
+        byte[] expected = undisturbed(40);
+        RoundState half =
+                trainer(ENDLESS).run(leg(prepared(40), 40, 20), heartbeat -> {}).state();
+        backend.largestBatch = 0;
+        assertThatThrownBy(() -> trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {}))
+                .hasMessage("memory does not suffice");
+
+        backend.largestBatch = 1;
+        LegResult result = trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {});
+
+        assertThat(weights(result)).isEqualTo(expected);
+        assertThat(curve(result.state()))
+                .allSatisfy(point -> assertThat(point.values().get("train/reducedBatch"))
+                        .isEqualTo(point.step() > 20 ? Double.valueOf(1) : null));
+    }
 }
