@@ -39,9 +39,9 @@ RUN apt-get update && apt-get install -y --no-install-recommends libstdc++6 zlib
     && install -d -o flowcut -g flowcut /models /data && install -d -o flowcut -g flowcut -m 1777 /cache \
     && mkdir -p /etc/flowcut/config && ln -s /opt/flowcut/flowcut /usr/local/bin/flowcut
 COPY --from=jdk /opt/java /opt/java
-# glibc would keep an arena of native memory for every thread. GKE mounts the NVIDIA driver at /usr/local/nvidia, and leaves it
-# to the image to look there.
-ENV PATH=/opt/java/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/cache LANG=C.UTF-8 MALLOC_ARENA_MAX=2 \
+# glibc would keep an arena of native memory for every thread. GKE mounts the NVIDIA driver and nvidia-smi at /usr/local/nvidia,
+# and leaves it to the image to look there.
+ENV PATH=/opt/java/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/nvidia/bin HOME=/cache LANG=C.UTF-8 MALLOC_ARENA_MAX=2 \
     OMP_WAIT_POLICY=PASSIVE OPENCV_LOG_LEVEL=SILENT DJL_CACHE_DIR=/cache/djl LD_LIBRARY_PATH=/usr/local/nvidia/lib64
 LABEL org.opencontainers.image.title=flowcut org.opencontainers.image.licenses=Apache-2.0
 WORKDIR /cache

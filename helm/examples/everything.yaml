@@ -74,6 +74,8 @@ pools:
       storageClassName: fast
   gpu:
     queues: [gpu]
+    image:
+      tag: 0.4.0-cuda
     resources:
       requests: {cpu: "4", memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
       limits: {memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
@@ -102,6 +104,9 @@ pools:
       maxReplicas: 32
   training:
     queues: [training]
+    image:
+      # That of the CUDA image.
+      digest: sha256:0000000000000000000000000000000000000000000000000000000000000005
     replicas: 1
     resources:
       requests: {cpu: "8", memory: 48Gi, nvidia.com/gpu: 1}

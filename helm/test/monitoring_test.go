@@ -308,11 +308,14 @@ var alertCases = map[string]struct{ fires, silent string }{
 		`flowcut_retries_total{error_type="Storage"} 0+1x120
 		 flowcut_activity_seconds_count{outcome="done"} 0+10x120`},
 	"FlowCutStalled": {
-		`flowcut_activities_in_work{pod="a",pool="gpu"} 2x120
-		 flowcut_frames_total{pod="a",pool="gpu",stage="ncut"} 7x120`,
-		`flowcut_activities_in_work{pod="a",pool="gpu"} 2x120
-		 flowcut_frames_total{pod="a",pool="gpu",stage="ncut"} 0+1x120
-		 flowcut_activities_in_work{pod="b",pool="gpu"} 0x120`},
+		`flowcut_silence_seconds{pod="a",pool="gpu"} 0+60x120`,
+		// A step of two hours that reports progress, and counts its frames at its end.
+		`flowcut_silence_seconds{pod="a",pool="gpu"} 3x120
+		 flowcut_activities_in_work{pod="a",pool="gpu"} 2x120
+		 flowcut_frames_total{pod="a",pool="gpu",stage="ncut"} 7x120`},
+	"FlowCutDeviceFailed": {
+		`flowcut_device_failed{pod="a"} 0x100 1 0x19`,
+		`flowcut_device_failed{pod="a"} 0x120`},
 	"FlowCutDiskLow": {
 		`flowcut_disk_free_bytes{pod="a",path="/cache"} 1000000x120`,
 		`flowcut_disk_free_bytes{pod="a",path="/cache"} 9000000000x120`},

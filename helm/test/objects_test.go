@@ -80,7 +80,7 @@ func TestGracePeriodFollowsTheDrain(t *testing.T) {
 		}
 	}
 	gpu := workerOf(t, render(t, "gpu-keda"), release+"-flowcut-gpu")
-	if given := *gpu.Spec.TerminationGracePeriodSeconds; given != 2+90+15 {
+	if given := *gpu.Spec.TerminationGracePeriodSeconds; given != 13+15 {
 		t.Errorf("gpu: %d s", given)
 	}
 }
@@ -105,7 +105,7 @@ func TestPoolsAreAsTheValuesSay(t *testing.T) {
 	if deploymentOf(t, render(t, "everything"), "labelling-cpu").Spec.Replicas != nil {
 		t.Error("replicas are set beside an autoscaler, and would undo it at every upgrade")
 	}
-	if len(spec.InitContainers) != 2 || !slices.Contains(spec.InitContainers[0].Args, "s3://models/raft-large") {
+	if len(spec.InitContainers) != 4 || !slices.Contains(spec.InitContainers[0].Args, "s3://models/raft-large") {
 		t.Errorf("init containers %v", spec.InitContainers)
 	}
 	for _, constraint := range spec.TopologySpreadConstraints {
@@ -117,10 +117,10 @@ func TestPoolsAreAsTheValuesSay(t *testing.T) {
 		t.Errorf("options of Java %v", variables(worker)["JDK_JAVA_OPTIONS"])
 	}
 	own := settings(t, objects, release+"-flowcut-gpu")
-	if own["worker"]["gracePeriod"] != float64(90) || own["flow"]["model"] != "raft-large" {
+	if own["worker"]["gracePeriod"] != float64(13) || own["flow"]["model"] != "raft-large" {
 		t.Errorf("configuration %v", own)
 	}
-	if settings(t, objects, release+"-flowcut-cpu")["worker"]["gracePeriod"] == float64(90) {
+	if settings(t, objects, release+"-flowcut-cpu")["worker"]["gracePeriod"] == float64(13) {
 		t.Error("the settings of one pool reached another")
 	}
 	cpu := deploymentOf(t, objects, release+"-flowcut-cpu")
@@ -353,6 +353,9 @@ func TestGpuPodsKeepTheLibraryPathOfTheirImage(t *testing.T) {
 	if !regexp.MustCompile(`LD_LIBRARY_PATH=\S*/usr/local/nvidia/lib64`).Match(dockerfile) {
 		t.Error("the image does not look for the driver where GKE mounts it")
 	}
+	if !regexp.MustCompile(` PATH=\S*/usr/local/nvidia/bin`).Match(dockerfile) {
+		t.Error("the image does not look for nvidia-smi where GKE mounts it")
+	}
 	for _, example := range examples {
 		for _, each := range render(t, example) {
 			if bytes.Contains(each.text, []byte("LD_LIBRARY_PATH")) {
@@ -483,7 +486,7 @@ func TestASingleWorkerIsReplacedWithoutRoomForASecond(t *testing.T) {
 func TestTheExampleWithGpusPullsTheTagsOfARelease(t *testing.T) {
 	for _, each := range pods(t, render(t, "gpu-keda")) {
 		tag := each.template.Labels["app.kubernetes.io/version"]
-		if pool := each.template.Labels["flowcut.io/pool"]; pool == "gpu" || pool == "ondemand" {
+		if _, gpu := each.template.Spec.Containers[0].Resources.Limits["nvidia.com/gpu"]; gpu {
 			tag += "-cuda"
 		}
 		if image := each.template.Spec.Containers[0].Image; !strings.HasSuffix(image, ":"+tag) {

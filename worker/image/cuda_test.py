@@ -33,6 +33,13 @@ class CudaImageTest(unittest.TestCase):
             test -s loop/training/model/model.onnx
             """)
 
+    def test_the_test_of_a_gpu_fails_without_one_and_a_worker_that_needs_one_does_not_start(self):
+        said = self.shell("""
+            flowcut doctor --benchmark --set models.device=gpu || echo "doctor $?"
+            flowcut worker --set models.device=gpu || echo "worker $?"
+            """)
+        self.assertRegex(said, r"(?s)FAILED +train r50 .*doctor 1\n.*gpu is not available.*worker 2")
+
     def test_the_driver_is_the_only_library_that_the_engines_miss(self):
         listed = self.shell("""
             ldd /opt/torch/torch/lib/libtorch_cuda.so /opt/torch/on-demand/lib/*.so

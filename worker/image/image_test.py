@@ -150,6 +150,12 @@ class ImageTest(unittest.TestCase):
         self.assertEqual(refused.wait(120), 1, self.log("refused"))
         self.assertIn("Read-only file system", self.log("refused"))
 
+    def test_an_exhausted_heap_is_a_failure_and_not_a_job_with_skipped_videos(self):
+        arguments = ["generate", "--clips", "1", "--size", "1920x1080", "--out", "/data/clips"]
+        started = self.start("heap", arguments, 0, ["env", "JDK_JAVA_OPTIONS=-Xmx16m", "flowcut"])
+        self.assertEqual(started.wait(120), 1, self.log("heap"))
+        self.assertIn("OutOfMemoryError", self.log("heap"))
+
     def test_java_starts_it_with_the_file_of_arguments_and_finds_the_archive_of_classes(self):
         started = self.start("java", ["--version"], 0, ["java", "-Xlog:class+load", "@/opt/flowcut/flowcut.args"])
         self.assertEqual(started.wait(120), 0, self.log("java"))

@@ -66,10 +66,22 @@ app.kubernetes.io/part-of: flowcut
 {{- if or (ne .autoscaling.type "keda") (gt (int .autoscaling.minReplicas) 0) -}}yes{{- end -}}
 {{- end -}}
 
-{{/* The image of a pool, or that of the chart where the pool has none: dict root, image. */}}
+{{/* Not empty for a pool whose workers get a GPU. */}}
+{{- define "flowcut.hasGpu" -}}
+{{- range $resource, $amount := (default dict .resources).limits -}}
+{{- if and (hasPrefix "nvidia.com/" $resource) (gt (int $amount) 0) -}}yes{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+The image of a pool, or that of the chart where the pool has none: dict root, image. The chart's digest is that of the chart's
+tag, and says nothing of another one.
+*/}}
 {{- define "flowcut.image" -}}
-{{- $image := mergeOverwrite (deepCopy .root.Values.image) (deepCopy (default dict .image)) -}}
-{{- if $image.digest -}}
+{{- $own := default dict .image -}}
+{{- $image := mergeOverwrite (deepCopy .root.Values.image) (deepCopy $own) -}}
+{{- $otherTag := and $own.tag (ne (toString $own.tag) (default .root.Chart.AppVersion .root.Values.image.tag)) -}}
+{{- if or $own.digest (and $image.digest (not $otherTag)) -}}
 {{- printf "%s@%s" $image.repository $image.digest -}}
 {{- else -}}
 {{- printf "%s:%s" $image.repository (default .root.Chart.AppVersion $image.tag) -}}
@@ -83,7 +95,7 @@ app.kubernetes.io/part-of: flowcut
 
 {{/*
 The configuration of a pool as --config reads it: dict root, pool. The cache's limit follows its volume, with a tenth to
-spare for what is written and not yet in S3.
+spare for what is written and not yet in S3. A pool with a GPU has to use it, unless the values name a device.
 */}}
 {{- define "flowcut.config" -}}
 {{- $config := mergeOverwrite (deepCopy .root.Values.config) (deepCopy (default dict .pool.config)) -}}
@@ -91,6 +103,9 @@ spare for what is written and not yet in S3.
 {{- if not (hasKey $storage "scratchLimit") -}}
 {{- $_ := set $storage "scratchLimit" (div (mul (int64 .pool.cache.sizeGi) 1073741824 9) 10) -}}
 {{- $_ := set $config "storage" $storage -}}
+{{- end -}}
+{{- if include "flowcut.hasGpu" .pool -}}
+{{- $_ := set $config "models" (merge (default dict $config.models) (dict "device" "gpu")) -}}
 {{- end -}}
 {{- range $section, $keys := $config -}}
 {{- range $key, $value := $keys -}}
@@ -397,7 +412,7 @@ spec:
 
 {{/*
 The pod of a worker: dict root, name (of the pool), pool, elastic (whether KEDA starts it when work waits; it then ends by
-itself, and nothing else may take it from its work).
+itself), test (whether it tests the pool's GPU in place of working).
 */}}
 {{- define "flowcut.workerPod" -}}
 {{- $root := .root -}}
@@ -410,8 +425,12 @@ itself, and nothing else may take it from its work).
 metadata:
   labels:
     {{- include "flowcut.labels" $root | nindent 4 }}
+    {{- if .test }}
+    app.kubernetes.io/component: gpu-test
+    {{- else }}
     app.kubernetes.io/component: worker
     flowcut.io/pool: {{ $name }}
+    {{- end }}
     {{- if $elastic }}
     scaledjob.keda.sh/name: {{ $fullname }}-{{ $name }}
     {{- end }}
@@ -422,14 +441,16 @@ metadata:
     # Another configuration is another pod.
     flowcut.io/config: {{ include "flowcut.config" (dict "root" $root "pool" $pool) | sha256sum }}
     {{- if $elastic }}
+    {{- /* Karpenter's do-not-disrupt would also keep a spot notice from the worker. */}}
     cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
-    karpenter.sh/do-not-disrupt: "true"
     {{- end }}
     {{- with $pool.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- if $elastic }}
+  {{- if .test }}
+  restartPolicy: Never
+  {{- else if $elastic }}
   restartPolicy: OnFailure
   {{- end }}
   {{- include "flowcut.podBasics" $root | nindent 2 }}
@@ -496,13 +517,20 @@ spec:
     {{- end }}
   {{- end }}
   containers:
-    - name: worker
+    - name: {{ if .test }}doctor{{ else }}worker{{ end }}
       image: {{ $image | quote }}
       imagePullPolicy: {{ include "flowcut.pullPolicy" (dict "root" $root "image" $pool.image) }}
       args:
+        {{- if .test }}
+        - doctor
+        - --benchmark
+        - --set
+        - models.device=gpu
+        {{- else }}
         - worker
         - --queues
         - {{ join "," $pool.queues | quote }}
+        {{- end }}
         - --config
         - /etc/flowcut/config/flowcut.yaml
         {{- if $elastic }}
@@ -519,6 +547,7 @@ spec:
         {{- with $pool.extraEnv }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      {{- if not .test }}
       ports:
         - name: metrics
           containerPort: {{ include "flowcut.metricsPort" $root }}
@@ -544,6 +573,7 @@ spec:
         preStop:
           sleep:
             seconds: {{ $pool.preStopSeconds }}
+      {{- end }}
       {{- end }}
       resources:
         {{- include "flowcut.resources" (dict "root" $root "pool" $pool) | nindent 8 }}

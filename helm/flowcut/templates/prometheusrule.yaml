@@ -83,15 +83,21 @@ spec:
             summary: Many steps fail and are retried.
             description: {{ print "{{ $value | humanizePercentage }} of all attempts." | quote }}
         - alert: FlowCutStalled
-          expr: |
-            sum by (pod, pool) (min_over_time(flowcut_activities_in_work[{{ $limits.stalledMinutes }}m])) > 0
-              unless sum by (pod, pool) (rate(flowcut_frames_total[{{ $limits.stalledMinutes }}m])) > 0
+          expr: flowcut_silence_seconds > {{ $limits.stalledMinutes }} * 60
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: {{ print "{{ $labels.pod }} holds work and finishes no frame." | quote }}
-            description: {{ print "No frame was finished in " $limits.stalledMinutes " minutes though activities run; a hung disk or GPU." | quote }}
+            summary: {{ print "{{ $labels.pod }} holds a step that makes no progress." | quote }}
+            description: {{ print "It has reported none for " $limits.stalledMinutes " minutes; a disk or a connection may hang." | quote }}
+        - alert: FlowCutDeviceFailed
+          # The worker exits soon after it has been scraped.
+          expr: max_over_time(flowcut_device_failed[1h]) == 1
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ print "The GPU of {{ $labels.pod }} has failed." | quote }}
+            description: Its steps went to other workers. If the worker does not start again, replace its node.
         - alert: FlowCutDiskLow
           expr: flowcut_disk_free_bytes < {{ int64 $limits.minFreeDiskBytes }}
           for: 5m
