@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * What the release of format 2 wrote in /srv/flowcut is opened and continued elsewhere. Its videos day2/cam.mp4 and day3/cam.mp4 have the ids
  * cam and cam-2, and a crate of 600 pixels was drawn into the second.
  */
+@Tag("slow")
 class SameNameTest extends CommandTest {
     @BeforeEach
     void copy() throws IOException {
@@ -73,7 +74,6 @@ class SameNameTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void idsAndCorrectionsStayWithTheirVideosWhateverComesAndGoes() throws IOException {
         move("later/cam.mp4", "videos/day1/cam.mp4");
         label("labels");
@@ -142,7 +142,6 @@ class SameNameTest extends CommandTest {
 
     /** PyTorch takes its time. */
     @Test
-    @Tag("slow")
     void theDatasetIsTrainedOn() throws IOException {
         succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);

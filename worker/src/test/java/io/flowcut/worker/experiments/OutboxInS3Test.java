@@ -58,12 +58,12 @@ class OutboxInS3Test {
     @BeforeAll
     static void start() throws Exception {
         s3 = new S3Server(shared.resolve("s3"));
-        mlflow = RealMlflow.shared();
+        mlflow = RealMlflow.start(shared);
     }
 
     @AfterAll
     static void stop() {
-
+        mlflow.close();
         s3.close();
     }
 

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An arena on its way from the review's server to the file, to the tables and to a labelling. */
+@Tag("slow")
 class ArenaTest {
     private static final String UPPER = "0,0,128,48";
 

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FixedPartTest {
     /** The first animals are found, each as one track, and nothing else is. */
     private static void assertFinds(Arena arena, int count, int animals, double iou) {
@@ -312,7 +313,6 @@ class FixedPartTest {
     }
 
     @Test
-    @Tag("slow")
     void anAnimalThatSleepsThroughWholePartsStaysWhileTheLightChanges() {
         Floor dusk = (t, x, y) -> Floor.BEDDING.grey(t, x, y) * (1 - 0.3 * t / 1200 * x / 240);
         assertSuitsAndFinds(
