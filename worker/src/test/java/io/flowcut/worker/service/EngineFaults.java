@@ -2,9 +2,9 @@ package io.flowcut.worker.service;
 
 import ai.djl.engine.EngineException;
 import ai.onnxruntime.OrtException;
-import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.nio.file.Files;
@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -156,7 +155,7 @@ public final class EngineFaults {
     private static void strike(Function<Fault, EngineException> error) {
         Fault fault = take();
         if (fault == Fault.HANG || fault == Fault.SLOW) {
-            Uninterruptibles.awaitUninterruptibly(new CountDownLatch(1));
+            blockInNativeCode();
         }
         if (fault != null) {
             throw error.apply(fault);
@@ -180,5 +179,14 @@ public final class EngineFaults {
             }
         }
         return null;
+    }
+
+    /** Nobody writes to a worker's standard input, and the read cannot be interrupted. */
+    private static void blockInNativeCode() {
+        try {
+            throw new IllegalStateException("standard input gave " + System.in.read());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * minutes, for then it hangs.
  */
 public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final Set<ActivityHeartbeat> OPEN = ConcurrentHashMap.newKeySet();
     private static final Duration REPEAT = Duration.ofSeconds(1);

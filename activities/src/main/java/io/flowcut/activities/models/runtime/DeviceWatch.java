@@ -1,8 +1,7 @@
 package io.flowcut.activities.models.runtime;
 
 import ai.djl.engine.EngineException;
-import io.flowcut.activities.base.step.ActivityHeartbeat;
-import io.flowcut.activities.base.step.Daemons;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Map;
@@ -35,16 +34,19 @@ public final class DeviceWatch {
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
     /** Its seconds are counted, since a clock would also count the time in which the process was suspended. */
-    private record Call(String what, AtomicInteger seconds) {}
+    private record Call(String what, Thread thread, AtomicInteger seconds) {}
 
     private DeviceWatch() {
-        var unused = Executors.newSingleThreadScheduledExecutor(Daemons.named("device watch"))
+        var unused = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+                        .setNameFormat("device watch")
+                        .setDaemon(true)
+                        .build())
                 .scheduleWithFixedDelay(this::countSecond, 1, 1, TimeUnit.SECONDS);
     }
 
     /** How long a call may take. Its step goes to another worker after as long a silence. */
     private static int patienceSeconds() {
-        return (int) ActivityHeartbeat.PATIENCE.toSeconds();
+        return (int) TimeUnit.MINUTES.toSeconds(10);
     }
 
     /** Why this process can no longer compute; empty while it can. */
@@ -59,7 +61,7 @@ public final class DeviceWatch {
 
     /** Runs a call to an engine. The device has failed if it does not return. */
     public <T> T during(String what, Supplier<T> work) {
-        Call call = new Call(what, new AtomicInteger());
+        Call call = new Call(what, Thread.currentThread(), new AtomicInteger());
         running.add(call);
         try {
             return work.get();
@@ -70,7 +72,10 @@ public final class DeviceWatch {
 
     private void countSecond() {
         for (Call call : running) {
-            if (call.seconds().incrementAndGet() > patienceSeconds()) {
+            // A thread inside an engine is runnable to Java. One that waits for its data is not, and the device is not
+            // to blame for that.
+            if (call.thread().getState() == Thread.State.RUNNABLE
+                    && call.seconds().incrementAndGet() > patienceSeconds()) {
                 fail(call.what() + " has not returned for " + patienceSeconds() + " s");
             }
         }
