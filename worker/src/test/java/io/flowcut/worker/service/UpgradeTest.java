@@ -128,12 +128,12 @@ class UpgradeTest {
                         .contains("\"planVersion\":" + PlanVersion.CURRENT));
     }
 
-    /** The release knows the setting, but not this value. */
+    /** A later release might add this setting. */
     private void settingsThatTheReleaseRefusesWait(Cluster cluster, String like) throws Exception {
         ObjectNode request = payload(
                 like,
                 event -> event.getWorkflowExecutionStartedEventAttributes().getInput());
-        request.withObject("/config/fixed").put("camera", "future");
+        request.withObject("/config/crf").put("future", 1);
         stub("refused").start(request);
         awaitMessage(cluster, "refused", "waits for a newer worker");
         client.newUntypedWorkflowStub("refused").terminate("seen");
