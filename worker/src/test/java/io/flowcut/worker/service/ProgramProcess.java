@@ -171,7 +171,8 @@ public final class ProgramProcess implements AutoCloseable {
 
     /** Sends SIGTERM and waits for the end; returns the exit code. */
     public int terminate(long seconds) throws InterruptedException {
-        process.destroy();
+        // Process.destroy would also close its standard input, which a signal does not.
+        process.toHandle().destroy();
         return waitFor(seconds);
     }
 
