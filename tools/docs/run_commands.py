@@ -21,6 +21,7 @@ networks), TEMPORAL_CLI (Temporal's server), MLFLOW_BIN and S3PROXY_JAR are need
 """
 
 import dataclasses
+import hashlib
 import os
 import pathlib
 import re
@@ -46,7 +47,8 @@ WITH_LARGE_MODELS = ("classes.md", "detectors.md", "models.md", "prompts.md")
 
 QUICK = {"FLOWCUT_FEATURES_SIZE": "160x160", "FLOWCUT_FLOW_MAX_SIDE": "160", "FLOWCUT_CRF_ITERATIONS": "2",
          "FLOWCUT_TRAINING_STEPS": "2", "FLOWCUT_TRAINING_BATCH": "1", "MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false",
-         "FLOWCUT_JAVA_OPTS": "-XX:TieredStopAtLevel=1 -Xmx900m"}
+         "FLOWCUT_JAVA_OPTS": "-XX:TieredStopAtLevel=1 -Xmx900m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote",
+         "PIP_COMPILE": "0", "GOFLAGS": "'-gcflags=all=-N -l -dwarf=false'"}
 
 # A video of the frames in a folder, and the same frames as JPEGs.
 PICTURES = """
@@ -155,9 +157,13 @@ def make_demo(folder: pathlib.Path, environment: dict[str, str]) -> None:
 
 
 def export_network(name: str, folder: pathlib.Path) -> None:
-    subprocess.run([os.environ["TORCH_PYTHON"], ROOT / "tools/models/export_models.py", name, "--random-weights",
-                    "--out", folder / "exported" / name], check=True, stdout=subprocess.DEVNULL,
-                   env={**os.environ, "OMP_NUM_THREADS": "1"})
+    """Puts a network with random weights into `exported`. It is kept for later runs, until the exporter changes."""
+    scripts = b"".join(path.read_bytes() for path in sorted((ROOT / "tools/models").iterdir()) if path.is_file())
+    kept = pathlib.Path.home() / ".cache/flowcut/models-docs" / hashlib.sha256(scripts).hexdigest()[:16] / name
+    if not (kept / "card.json").exists():
+        subprocess.run([os.environ["TORCH_PYTHON"], ROOT / "tools/models/export_models.py", name, "--random-weights", "--out", kept],
+                       check=True, stdout=subprocess.DEVNULL, env={**os.environ, "OMP_NUM_THREADS": "1"})
+    shutil.copytree(kept, folder / "exported" / name)
 
 
 def prepare(folder):
@@ -241,7 +247,7 @@ class Services:
             properties.write_text("s3proxy.endpoint=http://127.0.0.1:9000\ns3proxy.authorization=aws-v2-or-v4\n"
                                   "s3proxy.identity=reader\ns3proxy.credential=reader-key\n"
                                   f"jclouds.provider=filesystem-nio2\njclouds.filesystem.basedir={self.folder.parent}/s3\n")
-            self.start("s3", ["java", "-Xmx256m", "-jar", os.environ["S3PROXY_JAR"], "--properties", properties], 9000)
+            self.start("s3", ["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-jar", os.environ["S3PROXY_JAR"], "--properties", properties], 9000)
             self.start("mlflow", [os.environ["MLFLOW_BIN"], "server", "--port", "5000", "--workers", "1", "--backend-store-uri",
                                   f"sqlite:///{self.folder}/mlflow.db", "--artifacts-destination", self.folder / "mlflow"], 5000)
             self.start("worker", ["./flowcut", "worker"], "worker ready", {**self.environment, **self.named})

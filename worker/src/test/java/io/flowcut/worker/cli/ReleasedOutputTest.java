@@ -126,7 +126,16 @@ class ReleasedOutputTest extends CommandTest {
         unpackRelease("d3953f2");
         succeed("predict", path("clip.mp4"), "--model", path("model"), "--out", path("predicted"));
         assertThat(files("predicted/masks")).hasSize(16);
-        succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
+        succeed(
+                "train",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("trained"),
+                "--set",
+                "training.steps=2",
+                "--set",
+                "training.batch=1");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
         succeed("predict", path("clip.mp4"), "--model", path("trained/model"), "--out", path("again"));
         succeed("label", path("clip.mp4"), "--detector", path("trained/model"), "--out", path("detected"));
@@ -326,8 +335,16 @@ class ReleasedOutputTest extends CommandTest {
     @Tag("slow")
     void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
         unpackRelease(commit);
-        List<String> train =
-                List.of("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
+        List<String> train = List.of(
+                "train",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("trained"),
+                "--set",
+                "training.steps=2",
+                "--set",
+                "training.batch=1");
         try (ProgramProcess training = ProgramProcess.released(release, folder, "train", Map.of(), train)) {
             assertThat(training.waitFor(600)).as(training::err).isZero();
         }
@@ -341,7 +358,16 @@ class ReleasedOutputTest extends CommandTest {
     @Tag("slow")
     void aDatasetOfReviewedPromptsIsTrainedOn() throws IOException {
         unpackRelease("31aa8f7f");
-        succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
+        succeed(
+                "train",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("trained"),
+                "--set",
+                "training.steps=2",
+                "--set",
+                "training.batch=1");
         JsonNode model = json("trained/model/model.json");
         assertThat(model.get("step").asInt()).isEqualTo(2);
         assertThat(model.get("classes")).isEqualTo(json("dataset/dataset.json").get("classes"));

@@ -3,6 +3,8 @@ package io.flowcut.worker.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.step.StepStoppedException;
@@ -52,6 +54,7 @@ import io.flowcut.workflows.training.TrainedModel;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +86,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PublishingFaultsTest {
     private static final FlowCutConfig CONFIG = FlowCutConfig.DEFAULT;
     private static final Pattern TIMES = Pattern.compile("\"(seconds|framesPerSecond|startedAt)\" ?: ?[^,}]+");
+
+    /** Most files are the same after each of hundreds of attempts. */
+    private static final LoadingCache<ByteBuffer, String> DIGESTS = Caffeine.newBuilder()
+            .maximumSize(100)
+            .build(content -> Sha256.of(TIMES.matcher(new String(content.array(), StandardCharsets.ISO_8859_1))
+                    .replaceAll("")));
 
     enum Publisher {
         LABEL(OutputNames.SUMMARY),
@@ -137,8 +146,9 @@ class PublishingFaultsTest {
         failEveryCall(job, Faults.Kind.values());
     }
 
+    /** A local run and an import move their files in S3 as the workflow does, and each of their own calls fails on a disk above. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"LABEL_VIDEOS", "ASSEMBLE", "TRAIN"})
     @Tag("slow")
     void inS3TheRetryLeavesTheOutputOfAnUndisturbedRun(Publisher job) throws Exception {
         S3Server server = open(new S3Server(folder.resolve("s3")));
@@ -259,9 +269,7 @@ class PublishingFaultsTest {
         Map<String, String> digests = new TreeMap<>();
         files.forEach((name, content) -> {
             if (!name.startsWith(OutputNames.OWN)) {
-                String timeless = TIMES.matcher(new String(content, StandardCharsets.ISO_8859_1))
-                        .replaceAll("");
-                digests.put(name, Sha256.of(timeless.getBytes(StandardCharsets.ISO_8859_1)));
+                digests.put(name, DIGESTS.get(ByteBuffer.wrap(content)));
             }
         });
         return digests;

@@ -2,6 +2,7 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
@@ -48,6 +49,7 @@ final class Cluster implements AutoCloseable {
     private final Path folder;
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final List<ProgramProcess> workers = new ArrayList<>();
+    private final List<Thread> workerThreads = new ArrayList<>();
 
     Cluster(RealTemporal server, Path folder) {
         client = server.client();
@@ -86,8 +88,11 @@ final class Cluster implements AutoCloseable {
     }
 
     static Run run(Map<String, String> environment, List<String> arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
+        return run(environment, arguments, new StringWriter(), new StringWriter());
+    }
+
+    private static Run run(
+            Map<String, String> environment, List<String> arguments, StringWriter out, StringWriter err) {
         int exitCode = new FlowCut(
                         new Terminal(new PrintWriter(out), new PrintWriter(err), false),
                         environment,
@@ -129,6 +134,30 @@ final class Cluster implements AutoCloseable {
         return worker.await("worker ready");
     }
 
+    /** The same on a thread, which saves the start of a process. It is for tests that neither signal the worker nor read its log. */
+    void workerInThisProcess(String... more) throws InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("worker", "--set", "worker.slots=1"));
+        arguments.addAll(List.of(more));
+        Map<String, String> own = environmentOfNextWorker();
+        StringWriter printed = new StringWriter();
+        Thread worker = new Thread(() -> run(own, arguments, printed, printed), "worker");
+        workerThreads.add(worker);
+        worker.start();
+        while (!printed.toString().contains("worker ready")) {
+            assertThat(worker.isAlive()).as(printed::toString).isTrue();
+            Thread.sleep(20);
+        }
+    }
+
+    /** As on a machine of its own, unless a test says otherwise. */
+    private Map<String, String> environmentOfNextWorker() {
+        Map<String, String> own = new LinkedHashMap<>(environment);
+        int number = workers.size() + workerThreads.size();
+        own.putIfAbsent(
+                "FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch-" + number).toString());
+        return own;
+    }
+
     /** Starts a worker. */
     ProgramProcess beginWorker(String... more) {
         return beginWorker(Optional.empty(), more);
@@ -142,11 +171,7 @@ final class Cluster implements AutoCloseable {
     private ProgramProcess beginWorker(Optional<ProgramProcess.Release> release, String... more) {
         List<String> arguments = new ArrayList<>(List.of("worker", "--debug", "--set", "worker.slots=1"));
         arguments.addAll(List.of(more));
-        // As on a machine of its own, unless a test says otherwise.
-        Map<String, String> own = new LinkedHashMap<>(environment);
-        own.putIfAbsent(
-                "FLOWCUT_STORAGE_SCRATCH",
-                folder.resolve("scratch-" + workers.size()).toString());
+        Map<String, String> own = environmentOfNextWorker();
         String name = "worker-" + workers.size();
         ProgramProcess worker = release.isPresent()
                 ? ProgramProcess.released(release.get(), folder, name, own, arguments)
@@ -161,7 +186,7 @@ final class Cluster implements AutoCloseable {
             if (workers.stream().filter(ProgramProcess::alive).count() < 2) {
                 beginWorker();
             }
-            Thread.sleep(100);
+            Thread.sleep(250);
         }
     }
 
@@ -187,8 +212,7 @@ final class Cluster implements AutoCloseable {
         List<FlowStep> steps = new ArrayList<>();
         for (int i = 0; i < videos; i++) {
             Map<Long, Instant> scheduled = new LinkedHashMap<>();
-            for (HistoryEvent event :
-                    client.fetchHistory(WorkflowIds.video(job, "video-" + i)).getEvents()) {
+            for (HistoryEvent event : history(WorkflowIds.video(job, "video-" + i))) {
                 Instant time = Instant.ofEpochSecond(
                         event.getEventTime().getSeconds(), event.getEventTime().getNanos());
                 String type = event.getActivityTaskScheduledEventAttributes()
@@ -215,8 +239,7 @@ final class Cluster implements AutoCloseable {
     }
 
     private WorkflowStub awaitVideo(String job, String video) throws InterruptedException {
-        while (client.fetchHistory(job).getEvents().stream()
-                .noneMatch(HistoryEvent::hasChildWorkflowExecutionStartedEventAttributes)) {
+        while (history(job).stream().noneMatch(HistoryEvent::hasChildWorkflowExecutionStartedEventAttributes)) {
             Thread.sleep(20);
         }
         return client.newUntypedWorkflowStub(WorkflowIds.video(job, video));
@@ -248,7 +271,7 @@ final class Cluster implements AutoCloseable {
 
     /** Whether a step of a video timed out, as it does when its worker is lost. */
     boolean lostAStep(String job, String video) {
-        return client.fetchHistory(WorkflowIds.video(job, video)).getEvents().stream()
+        return history(WorkflowIds.video(job, video)).stream()
                 .anyMatch(event -> event.hasActivityTaskTimedOutEventAttributes()
                         || event.getActivityTaskStartedEventAttributes()
                                 .getLastFailure()
@@ -275,7 +298,8 @@ final class Cluster implements AutoCloseable {
                 last = e.getMessage();
             }
             assertThat(System.nanoTime()).as(last).isLessThan(end);
-            Thread.sleep(50);
+            // Each question costs the server and a worker some of the time that the job needs.
+            Thread.sleep(150);
         }
     }
 
@@ -315,6 +339,8 @@ final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         workers.forEach(ProgramProcess::close);
+        workerThreads.forEach(Thread::interrupt);
+        workerThreads.forEach(Uninterruptibles::joinUninterruptibly);
         client.getWorkflowServiceStubs().shutdownNow();
     }
 }

@@ -58,12 +58,7 @@ class JobsTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        // Order holds within a partition of a queue; one worker would ask the four of them in turn.
-        server = RealTemporal.start(
-                shared,
-                "matching.enableFairness=true",
-                "matching.numTaskqueueReadPartitions=1",
-                "matching.numTaskqueueWritePartitions=1");
+        server = RealTemporal.start(shared, "matching.enableFairness=true");
     }
 
     @AfterAll
@@ -105,7 +100,7 @@ class JobsTest {
                         .setIdentity(identity);
                 var unused = client.getWorkflowServiceStubs().futureStub().pollActivityTaskQueue(poll.build());
             }
-            cluster.worker("--queues", "cpu");
+            cluster.workerInThisProcess("--queues", "cpu");
 
             String job = cluster.run(
                             "submit", videos.toString(), "--out", cluster.out().toString())
@@ -127,7 +122,7 @@ class JobsTest {
         Path videos = videos(1, 4);
         Path moved = folder.resolve("moved");
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker();
+            cluster.workerInThisProcess();
             String job = cluster.submit(videos);
             assertThat(cluster.result(job).exitCode()).isZero();
             Files.move(cluster.out(), moved);
@@ -176,7 +171,7 @@ class JobsTest {
                 .build();
         Path out = folder.resolve("tuesday-labels");
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker();
+            cluster.workerInThisProcess();
             WorkflowStub monday = client.newUntypedWorkflowStub("LabelVideos", fixedId);
             monday.start(new LabelRequest(List.of(clip("monday/clip", 48).toString()), folder + "/monday-labels"));
             LabelRequest tuesday =
@@ -202,7 +197,7 @@ class JobsTest {
             Path video = clip("videos/clip", 3);
             String job = cluster.submit(video);
             assertThat(cluster.run("pause", job).exitCode()).isZero();
-            cluster.worker();
+            cluster.workerInThisProcess();
             String[] submit = Cluster.quick(
                             "submit", video.toString(), "--out", cluster.out().toString(), "--name", "t", "--json")
                     .toArray(String[]::new);
@@ -246,7 +241,7 @@ class JobsTest {
                     .extracting(answer -> answer.get("state").asText())
                     .containsExactlyInAnyOrder("started", "running");
 
-            cluster.worker();
+            cluster.workerInThisProcess();
             String job = answers.get(0).get("job").asText();
             assertThat(cluster.result(job).exitCode()).isZero();
             assertThat(submit.call().get("state").asText()).isEqualTo("done");
@@ -282,7 +277,7 @@ class JobsTest {
                     .as("without any worker")
                     .contains("no worker answers at the moment")
                     .containsPattern("[1-9][0-9]? of 20 done, 1 failed");
-            cluster.worker();
+            cluster.workerInThisProcess();
             Cluster.Run result = cluster.result(job);
             assertThat(result.exitCode()).as(result.err()).isEqualTo(3);
             JsonNode summary = lastLine(result);
@@ -302,7 +297,7 @@ class JobsTest {
     void aJobIsPausedResumedAndCancelled() throws Exception {
         Path videos = videos(2, 30);
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker();
+            cluster.workerInThisProcess();
             String job = cluster.submit(videos);
             cluster.await(job, status -> status.done() > 0);
             assertThat(cluster.run("pause", job).exitCode()).isZero();
@@ -337,7 +332,7 @@ class JobsTest {
         Path small = Files.createDirectories(folder.resolve("small"));
         Files.move(large.resolve("video-4"), small.resolve("video-0"));
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker();
+            cluster.workerInThisProcess();
             String first = cluster.submit(large, "--fairness-key", "many");
             cluster.await(first, status -> status.done() > 0);
             Cluster.Run second = cluster.run(Cluster.quick(
@@ -356,6 +351,14 @@ class JobsTest {
                     .extracting(Cluster.FlowStep::started)
                     .filteredOn(start -> start.isAfter(waited.scheduled()) && start.isBefore(waited.started()))
                     .hasSizeLessThanOrEqualTo(2);
+
+            // The workers of later tests would go on with them.
+            for (String job : List.of(first, second.lastLine())) {
+                cluster.run("cancel", job);
+            }
+            for (String job : List.of(first, second.lastLine())) {
+                cluster.await(job, status -> !status.open());
+            }
         }
     }
 
@@ -437,7 +440,7 @@ class JobsTest {
         Path videos = videos(1, 40);
         Files.writeString(videos.resolve("broken.mp4"), "no video");
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker("--queues", "cpu");
+            cluster.workerInThisProcess("--queues", "cpu");
             Cluster.Run submitted = cluster.run(Cluster.quick(
                             "submit", videos.toString(), "--out", cluster.out().toString(), "--name", "*my* [clips](x)")
                     .toArray(String[]::new));
@@ -477,7 +480,7 @@ class JobsTest {
     @Test
     void aSubmissionThatLearnsClaimsNoNumberOfVideosAndHasAResult() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            cluster.beginWorker();
+            cluster.workerInThisProcess();
             Path clips = folder.resolve("clips");
             cluster.run("generate", "--clips", "1", "--frames", "4", "--size", "96x64", "--out", clips.toString());
             Cluster.Run run = cluster.run(

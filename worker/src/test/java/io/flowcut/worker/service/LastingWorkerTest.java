@@ -73,7 +73,7 @@ class LastingWorkerTest {
                 .forEach(setting -> selfTrain.add("--set=" + setting));
         try (RealTemporal server = RealTemporal.start(folder);
                 Cluster cluster = new Cluster(server, folder)) {
-            cluster.worker();
+            cluster.workerInThisProcess();
             succeed(cluster.run(selfTrain.toArray(String[]::new)));
             JsonNode first = labels("loop/predicted");
             submitDetection(cluster);

@@ -55,7 +55,7 @@ final class MeteredJobs implements AutoCloseable {
     }
 
     void startWorker() throws InterruptedException {
-        cluster.worker();
+        cluster.workerInThisProcess();
     }
 
     /** Clips in which a dark square goes round on a bright ground. No two are alike, or one would reuse the steps of the other. */

@@ -34,21 +34,7 @@ public final class ProgramProcess implements AutoCloseable {
     /** The same with another main class. */
     static ProgramProcess start(
             String main, Path logs, String name, Map<String, String> environment, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                // The tests' own process has verified the same classes, and each start would do it again.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                // The program's own, not that of another module's tests.
-                "-Dlogback.configurationFile=logback.xml",
-                "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                main));
-        command.addAll(arguments);
-        return start(command, logs, name, environment);
+        return start(JavaCommand.of(main, arguments), logs, name, environment);
     }
 
     /** The releases that {@code .ci/run} builds, each with the variable that names its launcher. */
@@ -79,7 +65,9 @@ public final class ProgramProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(launcher));
         command.addAll(arguments);
         Map<String, String> quick = new HashMap<>(environment);
-        quick.put("FLOWCUT_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        quick.put(
+                "FLOWCUT_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
         return start(command, logs, name, quick);
     }
 

@@ -91,6 +91,11 @@ public final class RealTemporal implements AutoCloseable {
                 Integer.toString(port),
                 "--db-filename",
                 folder.resolve("temporal.db").toString(),
+                // Order holds within a partition of a queue, and a few workers would ask the four of them in turn.
+                "--dynamic-config-value",
+                "matching.numTaskqueueReadPartitions=1",
+                "--dynamic-config-value",
+                "matching.numTaskqueueWritePartitions=1",
                 "--log-level",
                 "warn"));
         settings.forEach(setting -> command.addAll(List.of("--dynamic-config-value", setting)));

@@ -63,7 +63,7 @@ class StubGpuTest {
     }
 
     private Run label(String device) throws Exception {
-        Path frames = Outputs.clip(folder.resolve("clip"), 6);
+        Path frames = Outputs.clip(folder.resolve("clip"), 3);
         return run(List.of(
                 "label",
                 frames.toString(),

@@ -103,7 +103,7 @@ class TrainingOnServiceTest {
                 return status;
             }
             assertThat(System.nanoTime()).as(status.toString()).isLessThan(end);
-            TimeUnit.MILLISECONDS.sleep(20);
+            TimeUnit.MILLISECONDS.sleep(100);
         }
     }
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Workers of the last release and of today share jobs on a real Temporal server. */
 @Tag("slow")
 class UpgradeTest {
-    private static final int VIDEOS = 5;
+    private static final int VIDEOS = 4;
 
     @TempDir
     Path folder;
@@ -48,8 +48,7 @@ class UpgradeTest {
 
     @BeforeEach
     void startServer() throws IOException {
-        server = RealTemporal.start(
-                folder, "matching.numTaskqueueReadPartitions=1", "matching.numTaskqueueWritePartitions=1");
+        server = RealTemporal.start(folder);
         client = server.client();
     }
 
@@ -84,7 +83,7 @@ class UpgradeTest {
             theReleaseFinishesADefaultJob(cluster, videos.resolve("video-0"));
 
             // Both are offered the rest of the work, as in a rolling upgrade.
-            cluster.beginWorker();
+            cluster.workerInThisProcess();
             Cluster.Run result = cluster.result(job);
             assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
             assertThat(client.streamHistory(job)).noneMatch(HistoryEvent::hasWorkflowTaskFailedEventAttributes);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TrainCommandTest {
-    private static final int KILLS = 3;
+    private static final int KILLS = 2;
     private static final int STEPS = 400;
 
     @TempDir

@@ -8,6 +8,7 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.config.ModelsConfig;
+import io.flowcut.worker.service.JavaCommand;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -15,7 +16,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -51,19 +51,7 @@ final class TrainingProgram {
 
     /** Begins the program in a process of its own; what it prints goes to files beside {@code log}. */
     static Process begin(Path log, Map<String, String> environment, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                // The tests' own process has verified the same classes, and each start would do it again.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                TrainingProgram.class.getName()));
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(JavaCommand.of(TrainingProgram.class.getName(), arguments))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(environment);
