@@ -26,8 +26,8 @@ def check_name(path: Path, digest: str) -> None:
         raise BadCheckpoint(f"{path}: SHA-256 is {digest}, but the name promises one that begins with {promised[1]}")
 
 
-def read(path: Path) -> dict[str, torch.Tensor]:
-    """The tensors of a .pth, .pt or .safetensors file; of a full DINO checkpoint those of the teacher's backbone."""
+def read(path: Path, whole: bool = False) -> dict[str, torch.Tensor]:
+    """The tensors of a .pth, .pt or .safetensors file; of a full DINO checkpoint those of the teacher's backbone, unless the whole is asked for."""
     if not path.is_file():
         raise BadCheckpoint(f"{path}: no such checkpoint")
     try:
@@ -46,7 +46,7 @@ def read(path: Path) -> dict[str, torch.Tensor]:
     if not isinstance(content, dict) or not any(isinstance(value, torch.Tensor) for value in content.values()):
         raise BadCheckpoint(f"{path}: holds no tensors by name")
     tensors = {key: value for key, value in content.items() if isinstance(value, torch.Tensor)}
-    for prefix in ("module.", "backbone."):
+    for prefix in ("module.",) if whole else ("module.", "backbone."):
         if any(key.startswith(prefix) for key in tensors):
             tensors = {key[len(prefix):]: value for key, value in tensors.items() if key.startswith(prefix)}
     return tensors

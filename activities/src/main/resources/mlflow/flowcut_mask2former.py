@@ -119,7 +119,15 @@ def scaled(images: Array, like: Array) -> Array:
     return images
 
 
-def position_codes(frames: int, height: int, width: int, channels: int) -> Array:
+def subsampled(images: Array, like: Array) -> Array:
+    """The same without antialiasing, to a size that is smaller by an even factor."""
+    frames, height, width, _ = like.shape
+    factor = images.shape[1] // height
+    centre = slice(factor // 2 - 1, factor // 2 + 1)
+    return images.reshape(frames, height, factor, width, factor, -1)[:, :, centre, :, centre].mean((2, 4))
+
+
+def position_codes(frames: int, height: int, width: int, channels: int, *, in_time: bool = True) -> Array:
     """Sines and cosines of the frame, row and column of each token: (tokens, channels)."""
 
     def along(length: int, count: int) -> Array:
@@ -128,7 +136,7 @@ def position_codes(frames: int, height: int, width: int, channels: int) -> Array
         return np.where(numbers % 2 == 0, np.sin(angles), np.cos(angles))
 
     rows, columns = np.broadcast_arrays(along(height, channels // 2)[:, None], along(width, channels // 2))
-    codes = along(frames, channels)[:, None, None] + np.concatenate([rows, columns], -1)
+    codes = in_time * along(frames, channels)[:, None, None] + np.concatenate([rows, columns], -1)
     return codes.reshape(-1, channels).astype(np.float32)
 
 
@@ -148,6 +156,7 @@ def sampled(image: Array, points: Array) -> Array:
 class Mask2Former:
     def __init__(self, folder: Path) -> None:
         self.config = json.loads((folder / "model.json").read_text())["network"]
+        self.published = self.config.get("published", False)
         self.weights = load_file(folder / "model.safetensors")
         self.objectness = onnxruntime.InferenceSession(folder / "objectness.onnx") if self.config["look"] else None
 
@@ -239,7 +248,8 @@ class Mask2Former:
         frames, channels = len(levels[0]), self.config["channels"]
         sizes = [(level.shape[1], level.shape[2]) for level in levels]
         codes = zip(sizes, self.weights["pixels.encoder.level_embed"], strict=True)
-        places = np.concatenate([position_codes(1, *size, channels) + code for size, code in codes])
+        in_time = not self.published
+        places = np.concatenate([position_codes(1, *size, channels, in_time=in_time) + code for size, code in codes])
         tokens = np.concatenate([level.reshape(frames, -1, channels) for level in levels], 1)
         for i in range(self.config["encoderLayers"]):
             name = f"pixels.encoder.layer{i}"
@@ -260,13 +270,14 @@ class Mask2Former:
         levels = [self.projection(f"lateral{i}", features[i]) for i in range(1, 5)]
         if "pixels.encoder.level_embed" in self.weights:
             levels[1:] = self.encode(levels[1:])
-        for i in 2, 1, 0:
+        for i in (0,) if self.published else (2, 1, 0):
             levels[i] = relu(self.projection(f"output{i + 1}", levels[i] + scaled(levels[i + 1], levels[i])))
         fine = levels[0]
         if self.config["fineMasks"]:
             lateral = self.projection("lateral0", features[0])
             fine = relu(lateral + scaled(fine, lateral))
-        return levels[:0:-1], self.convolution("pixels.masks", fine), self.convolution("pixels.foreground", fine)
+        foreground = np.zeros(1, np.float32) if self.published else self.convolution("pixels.foreground", fine)
+        return levels[:0:-1], self.convolution("pixels.masks", fine), foreground
 
     def attention(self, name: str, queries: Array, keys: Array, values: Array, bias: Array | float = 0) -> Array:
         q, k, v = (
@@ -284,10 +295,11 @@ class Mask2Former:
 
     def decode_masks(self, levels: list[Array], features: Array, foreground: Array) -> dict[str, Array]:
         queries, places = self.weights["masks.query_feat"], self.weights["masks.query_embed"]
+        reduced = subsampled if self.published else scaled
         for i in range(self.config["layers"]):
             name, level = f"masks.layer{i}", levels[i % LEVELS]
             tokens = level.reshape(-1, level.shape[-1]) + self.weights["masks.level_embed"][i % LEVELS]
-            outside = scaled(self.masks(queries, features, foreground), level).reshape(len(tokens), -1).T < 0
+            outside = reduced(self.masks(queries, features, foreground), level).reshape(len(tokens), -1).T < 0
             # A query whose mask is empty looks everywhere.
             bias = np.float32(-3e4) * (outside & ~outside.all(1, keepdims=True))
             keys = tokens + position_codes(*level.shape)

@@ -54,15 +54,16 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                                 + (video.complete().isEmpty() ? "" : Json.text(video.complete())))
                         .collect(Collectors.joining("\n")))
                 .input("gap " + config.maxGap() + ", iou " + config.minIou() + ", score " + config.minScore()
-                        + ", area " + config.minArea())
+                        + ", area " + config.minArea() + (config.pairsOnly() ? ", pairs only" : ""))
                 .hex();
         return StoredJson.find(store, key, SegmentSelection.class).orElseGet(() -> {
             try (WorkFolder copies = new WorkFolder(store.spills())) {
-                Optional<TrackFile> tracks =
-                        TrackFile.open(files, request.labels(), run.digests().annotations(), copies.path());
+                Optional<TrackFile> tracks = config.pairsOnly()
+                        ? Optional.empty()
+                        : TrackFile.open(files, request.labels(), run.digests().annotations(), copies.path());
                 SegmentSelection selection = select(request, run, tracks, progress.tally("segments and frames read"));
                 // Without the tracks, it would outlast the repair of their file.
-                if (tracks.isPresent()) {
+                if (tracks.isPresent() || config.pairsOnly()) {
                     StoredJson.keep(store, key, selection);
                 }
                 return selection;
@@ -103,7 +104,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 writer.endVideo(videoId, source.uri(), source.digest(), source.frames(), size, ignored, null);
             }
             List<String> warnings = warnings(request, run);
-            if (tracks.isEmpty()) {
+            if (tracks.isEmpty() && !request.config().pairsOnly()) {
                 warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
                         + " segments.json lacks are left out; label again");
             }

@@ -5,10 +5,12 @@ import static io.flowcut.workflows.error.FlowCutException.missingModel;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.detector.GraphDetector;
 import io.flowcut.activities.models.detr.Detr;
+import io.flowcut.activities.models.dino.DinoNetwork;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.flownet.NetworkFlow;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.mask2former.DjlVideoMaskModel;
+import io.flowcut.activities.models.mask2former.InitialWeights;
 import io.flowcut.activities.models.mask2former.Mask2Former;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -36,10 +38,12 @@ public final class Architectures {
             NetworkFlow.ARCHITECTURE,
             TokenNetwork.ARCHITECTURE,
             Dinov2Network.ARCHITECTURE,
+            DinoNetwork.ARCHITECTURE,
             Sam.ARCHITECTURE,
             Siglip.ARCHITECTURE,
             GraphDetector.ARCHITECTURE,
             Detr.ARCHITECTURE,
+            InitialWeights.ARCHITECTURE,
             FusionNetwork.ARCHITECTURE);
 
     /** Those that FlowCut trains. A model folder is of one whose file it holds. */

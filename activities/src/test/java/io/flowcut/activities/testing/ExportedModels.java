@@ -1,10 +1,12 @@
 package io.flowcut.activities.testing;
 
+import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -49,9 +51,21 @@ public final class ExportedModels {
         return written(name, inside, python(), scripts().resolve(script), arguments);
     }
 
-    /** What any script writes into the folder that is its argument. It is kept until the script or the pinned versions of its packages change. */
-    public static Path ofPinnedTools(Path python, Path script, Path requirements) throws IOException {
-        return written(Sha256.of(script) + "-" + Sha256.of(requirements), ".", python, script);
+    /** The Python that has transformers and Ultralytics. */
+    public static Path makersPython() {
+        String python = System.getenv("FLOWCUT_DETECTORS_PYTHON");
+        if (python == null && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
+            throw new IllegalStateException("FLOWCUT_DETECTORS_PYTHON is not set");
+        }
+        Assumptions.assumeTrue(
+                python != null, "skipped: FLOWCUT_DETECTORS_PYTHON names no Python with the makers' tools");
+        return Path.of(python);
+    }
+
+    /** What a script among the resources writes into the folder that is its argument. It is kept until the script or the pinned versions of its packages change. */
+    public static Path ofMakersTools(Path python, String resource) throws IOException, URISyntaxException {
+        Path script = Path.of(Resources.getResource(resource).toURI());
+        return written(Sha256.of(script) + "-" + Sha256.of(Path.of("..", ".ci", "detectors.txt")), ".", python, script);
     }
 
     private static Path written(String name, String inside, Path python, Path script, String... arguments) {

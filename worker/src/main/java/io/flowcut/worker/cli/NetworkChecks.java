@@ -91,6 +91,9 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
         for (String name : cache.names()) {
             all.put(name, () -> {
                 ModelFolder model = cache.find(name);
+                if (model.card().kind() == ModelCard.Kind.TRAINING) {
+                    return "not measured: these are weights to start a training from";
+                }
                 untested.remove(model.card().kind());
                 String line = compare(runtime -> benchmark.run(model, runtime));
                 return model.card().kind() == ModelCard.Kind.OUTLINE

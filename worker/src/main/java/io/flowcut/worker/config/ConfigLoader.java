@@ -5,11 +5,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.collect.Maps;
+import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Spelling;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -106,16 +110,17 @@ public final class ConfigLoader {
 
     /** The settings, by their keys, with which a request gets the labelling, assembly and training of a configuration. */
     public static Map<String, Object> asRequest(FlowCutConfig config) {
+        NetworkConfig network = config.training().network();
         // A backbone brings defaults of its own.
         Map<String, Object> backbone =
-                Map.of("network.backbone", config.training().network().backbone());
+                Map.of("network.backbone", network.backbone(), "network.published", network.published());
         Map<String, Object> settings = computing(config);
         Map<String, Object> usual = computing(FlowCutConfig.DEFAULT);
         usual.entrySet().retainAll(computing(build(backbone)).entrySet());
         usual.forEach(settings::remove);
         if (config.pipeline().prompts().learn()) {
             // Learning has another default.
-            settings.putAll(backbone);
+            settings.put("network.backbone", network.backbone());
         }
         return settings;
     }
@@ -133,6 +138,15 @@ public final class ConfigLoader {
 
     private static FlowCutConfig build(Map<String, Object> given) {
         return (FlowCutConfig) ConfigSchema.rebuild(FlowCutConfig.DEFAULT, Preset.Training.forBackbone(given));
+    }
+
+    /** The settings in a YAML file of the program, by their keys. */
+    static Map<String, Object> ofResource(String name) {
+        try (InputStream in = Resources.getResource(ConfigLoader.class, name).openStream()) {
+            return flatten(name, "", new YAMLMapper().readTree(in));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static JsonNode readFile(Path file) {

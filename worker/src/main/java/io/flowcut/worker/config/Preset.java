@@ -15,10 +15,18 @@ import java.util.Optional;
 public enum Preset {
     /** RAFT-large with 12 updates on images of half the size, and DINO in bfloat16. */
     PAPER_LIGHT(Map.of("flow.model", "raft-large-12", "flow.maxSide", 428, "features.model", "dino-vits8-bf16")),
-    /** RAFT-large with 20 updates on images of half the size; DINO as in the paper. */
+    /** RAFT-large with 20 updates on images of half the size, and DINO in single precision. */
     PAPER_MEDIUM(Map.of("flow.model", "raft-large", "flow.maxSide", 428, "features.model", "dino-vits8")),
-    /** The paper: RAFT-large with 20 updates and DINO ViT-S/8, both in single precision. */
+    /** The paper's cuts: RAFT-large with 20 updates and DINO ViT-S/8, both in single precision. */
     PAPER(Map.of("flow.model", "raft-large", "flow.maxSide", 854, "features.model", "dino-vits8", "crf.maxSide", 1280)),
+    /** All three stages of the paper, for {@code self-train}. Its file says where each value comes from. */
+    PAPER_EXPERIMENT(Map.of()) {
+        @Override
+        public Map<String, Object> settings() {
+            return ConfigLoader.ofResource("/presets/" + this + ".yaml");
+        }
+    },
+
     /** The default method, with instances that SAM 2.1 proposes and tracks. */
     BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));
 
@@ -99,11 +107,14 @@ public enum Preset {
                 new Row("augmentation.copyPaste", 0.0, 0.3, USUAL),
                 new Row("augmentation.colour", 0.1, 0.3, USUAL));
 
-        /** Given settings on top of what suits their backbone: a residual one needs those of {@link #TINY}. Learning from prompts takes {@link #SCENE}. */
+        /** Given settings on top of what suits their backbone: a residual one needs those of {@link #TINY}, or of {@link #R50} in the published layout. Learning from prompts takes {@link #SCENE}. */
         static Map<String, Object> forBackbone(Map<String, Object> given) {
             boolean learns = Boolean.parseBoolean(String.valueOf(given.get("prompts.learn")));
-            Object backbone = given.getOrDefault(BACKBONE, learns ? NetworkConfig.SCENE : NetworkConfig.DINOV2);
-            Training convolutional = backbone.equals(NetworkConfig.SCENE) ? SCENE : TINY;
+            boolean published = Boolean.parseBoolean(String.valueOf(given.get("network.published")));
+            Object usual = published ? "resnet50" : NetworkConfig.DINOV2;
+            Object backbone = given.getOrDefault(BACKBONE, learns ? NetworkConfig.SCENE : usual);
+            Training residual = published ? R50 : TINY;
+            Training convolutional = backbone.equals(NetworkConfig.SCENE) ? SCENE : residual;
             Map<String, Object> settings = (backbone.equals(NetworkConfig.DINOV2) ? DINOV2 : convolutional).settings();
             settings.putAll(given);
             return settings;

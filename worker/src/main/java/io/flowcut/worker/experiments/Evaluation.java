@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.function.FailableFunction;
 
 /**
  * Metrics of labels against the ground truth, on their way to the run that made the labels.
@@ -49,20 +50,50 @@ public record Evaluation(String name, Path groundTruth, Path predicted, Map<Stri
                 .map(Location::of);
     }
 
+    /** The folder of the self-training that an output folder lies in, if it has a run. */
+    static Optional<Location> selfTrainingAround(Location out) {
+        return out.path()
+                .map(Path::getParent)
+                .filter(root -> Files.exists(root.resolve(OutputNames.SELF_TRAINING))
+                        && Files.isDirectory(root.resolve(OutputNames.TRACKING)))
+                .map(Location::of);
+    }
+
     /** @throws TrackingException when no run made the labels as they are now, or the folder cannot be written */
     void append(Location out, OutputOutbox outbox) {
+        append(
+                out,
+                outbox,
+                name,
+                folder -> outbox.lastRun(Map.of(
+                                OutputOutbox.COMMAND_TAG, "flowcut label", OutputOutbox.DIGEST_TAG, digest(folder)))
+                        .orElseThrow(() -> new TrackingException(out + ": its labels have changed since their run;"
+                                + " flowcut label, or flowcut result, records a new one"))
+                        .key());
+    }
+
+    /** There the keys begin with the name of the labels' folder, as {@code predicted/ytvis/AP} does. */
+    void appendToSelfTraining(Location labels, OutputOutbox outbox) {
+        // MLflow allows few other characters in a key.
+        String stage = labels.name().replaceAll("[^\\w-]", "_");
+        append(
+                labels.parent(),
+                outbox,
+                stage + "/" + name,
+                root -> Files.readString(root.resolve(OutputNames.SELF_TRAINING)));
+    }
+
+    /** @param run finds the key of the run in the folder */
+    private void append(
+            Location out, OutputOutbox outbox, String prefix, FailableFunction<Path, String, IOException> run) {
         Path folder = out.path().orElseThrow();
         Path lock = folder.resolve(OutputNames.EVALUATION_LOCK);
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock ignored = channel.lock()) {
-            String key = outbox.lastRun(
-                            Map.of(OutputOutbox.COMMAND_TAG, "flowcut label", OutputOutbox.DIGEST_TAG, digest(folder)))
-                    .orElseThrow(() -> new TrackingException(out + ": its labels have changed since their run;"
-                            + " flowcut label, or flowcut result, records a new one"))
-                    .key();
-            outbox.append(key, new MetricsLogged(points(name, metrics, outbox.events(key))));
+            String key = run.apply(folder);
+            outbox.append(key, new MetricsLogged(points(prefix, metrics, outbox.events(key))));
             String truth = groundTruth.toAbsolutePath().normalize().toString();
-            outbox.append(key, new TagsSet(Map.of("flowcut.groundTruth." + name, truth)));
+            outbox.append(key, new TagsSet(Map.of("flowcut.groundTruth." + prefix, truth)));
         } catch (IOException e) {
             throw new TrackingException(out + ": cannot be read or written: " + e, e);
         }

@@ -206,11 +206,21 @@ public final class RunTracking {
         }
     }
 
-    /** Adds an evaluation to the run that made the labels. Labels that are not in an output folder have none. */
+    /**
+     * Adds an evaluation to the run that made the labels, and to that of a self-training in whose folder they lie. Labels that are not in an output
+     * folder have no run.
+     */
     public Optional<String> record(Evaluation evaluation) {
-        return evaluation
-                .output()
-                .flatMap(out -> change(out, StorageConfig.DEFAULT, (files, outbox) -> evaluation.append(out, outbox)));
+        return evaluation.output().flatMap(out -> {
+            Optional<String> own =
+                    change(out, StorageConfig.DEFAULT, (files, outbox) -> evaluation.append(out, outbox));
+            Optional<String> around = Evaluation.selfTrainingAround(out)
+                    .flatMap(root -> change(
+                            root,
+                            StorageConfig.DEFAULT,
+                            (files, outbox) -> evaluation.appendToSelfTraining(out, outbox)));
+            return own.or(() -> around);
+        });
     }
 
     /** Adds the estimate of a review to the last run that labelled into a folder, if there is one. */

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.models.Architectures;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.workflows.Markdown;
@@ -11,6 +12,7 @@ import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -89,6 +91,15 @@ public final class Submissions {
     public static Job.Kind<SelfTrainResult> selfTraining(List<String> inputs, String name, Optional<String> model) {
         return job -> {
             job.checkedPipeline();
+            NetworkConfig network = job.config().training().network();
+            if (!job.service().durable() && !network.weights().isEmpty()) {
+                // Weights that are missing would otherwise be noticed only after all labelling.
+                Architectures.trainable(network)
+                        .digestOfWeights(
+                                network.weights(),
+                                job.config().models().open(),
+                                job.storage().files());
+            }
             return selfTraining(job.config(), inputs, job.output(), name, model, /* replace= */ true, made -> made);
         };
     }

@@ -100,7 +100,8 @@ class CommandLineTest extends CommandTest {
         String settings = lastLine();
         succeed("config", "--json", "--preset", name);
         assertThat(lastLine()).isEqualTo(settings).contains("raft-large");
-        assertUsageError("allowed: paper-light, paper-medium, paper, best", "config", "--preset", "quick");
+        assertUsageError(
+                "allowed: paper-light, paper-medium, paper, paper-experiment, best", "config", "--preset", "quick");
     }
 
     @Test

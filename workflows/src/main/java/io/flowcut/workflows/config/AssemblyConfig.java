@@ -47,7 +47,12 @@ public record AssemblyConfig(
         @Setting(
                 "with assembly.confirm: the output folder of a second labelling of the same videos, which has to agree; self-train makes one of mirrored copies")
         @Added
-        String copy)
+        String copy,
+
+        @Setting(
+                "whether segments have only the masks that were matched, as in the paper; otherwise the tracks complete them, and frames without a match are added")
+        @Added
+        boolean pairsOnly)
         implements Strict {
     public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "");
 
@@ -66,6 +71,17 @@ public record AssemblyConfig(
             double valShare,
             int seed,
             String format) {
-        this(maxGap, minIou, minScore, minArea, maxSegments, valShare, seed, format, /* confirm= */ false, "");
+        this(
+                maxGap,
+                minIou,
+                minScore,
+                minArea,
+                maxSegments,
+                valShare,
+                seed,
+                format,
+                /* confirm= */ false,
+                "",
+                /* pairsOnly= */ false);
     }
 }

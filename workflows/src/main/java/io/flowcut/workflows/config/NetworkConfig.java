@@ -32,7 +32,7 @@ public record NetworkConfig(
 
         @Setting(
                 value =
-                        "weights of the backbone: a name in the model cache or on the hub, or a model folder; empty = the"
+                        "weights of the backbone, or of a whole Mask2Former: a name in the model cache or on the hub, or a model folder; empty = the"
                                 + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone; for scene, an earlier model to start from",
                 form = Settings.Form.MODEL_OR_EMPTY)
         String weights,
@@ -74,7 +74,12 @@ public record NetworkConfig(
                 min = 0,
                 max = 256)
         @Added
-        int objectSize)
+        int objectSize,
+
+        @Setting(
+                "whether the model is VideoMask2Former exactly as it was published, without FlowCut's additions; the other settings then get the defaults of the preset r50")
+        @Added
+        boolean published)
         implements Strict {
     public static final String DINOV2 = "dinov2";
 
@@ -90,6 +95,43 @@ public record NetworkConfig(
         head = Objects.requireNonNullElse(head, "");
         // Never 0 for a scene: this field makes workers that do not know that backbone leave the job to newer ones.
         objectSize = backbone.equals(SCENE) && objectSize == 0 ? OBJECT_SIZE : objectSize;
+    }
+
+    public NetworkConfig(
+            String backbone,
+            String weights,
+            int height,
+            int width,
+            int channels,
+            int heads,
+            int queries,
+            int layers,
+            int feedForward,
+            boolean deformable,
+            int encoderLayers,
+            boolean motion,
+            boolean look,
+            boolean fineMasks,
+            String head,
+            int objectSize) {
+        this(
+                backbone,
+                weights,
+                height,
+                width,
+                channels,
+                heads,
+                queries,
+                layers,
+                feedForward,
+                deformable,
+                encoderLayers,
+                motion,
+                look,
+                fineMasks,
+                head,
+                objectSize,
+                /* published= */ false);
     }
 
     /** Whether the head predicts a box for each mask, which lets it separate small neighbours and work at any size. */

@@ -2,26 +2,21 @@ package io.flowcut.activities.models.dinov2;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDList;
-import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
-import ai.djl.nn.convolutional.Conv2d;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
-import io.flowcut.activities.models.layers.CubicCurve;
-import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
-import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.layers.PatchEmbeddings;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * DINOv2 (Oquab et al., DINOv2: Learning Robust Visual Features without Supervision, 2024): a vision transformer that learned
@@ -30,22 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class Dinov2 extends ConfiguredLayer {
     private final int width = size("hidden_size");
     private final int heads = size("num_attention_heads");
-    private final int patch = size("patch_size");
-    private final int side = size("image_size") / patch;
-    private final int registerCount = size("num_register_tokens");
     private final double epsilon = config.path("layer_norm_eps").asDouble();
     /** Whether one half of the hidden numbers weighs the other (Shazeer, GLU Variants, 2020). */
     private final boolean gated = config.path("use_swiglu_ffn").asBoolean();
 
-    private final Parameter patches =
-            pretrained("embeddings.patch_embeddings.projection.weight", width, 3, patch, patch);
-    private final Parameter patchShift = pretrained("embeddings.patch_embeddings.projection.bias", width);
-    private final Parameter classToken = pretrained("embeddings.cls_token", 1, 1, width);
-    private final Parameter places = pretrained("embeddings.position_embeddings", 1, 1L + side * side, width);
-    /** Tokens of no place, which newer models have (Darcet et al., Vision Transformers Need Registers, 2024). */
-    private final @Nullable Parameter registers =
-            registerCount > 0 ? pretrained("embeddings.register_tokens", 1, registerCount, width) : null;
-
+    private final PatchEmbeddings embeddings = part("embeddings", new PatchEmbeddings(config));
     private final List<Block> blocks = parts("encoder.layer.", size("num_hidden_layers"), i -> new Block());
     private final LayerNormalization last = part("layernorm", new LayerNormalization(width, epsilon));
 
@@ -123,33 +107,11 @@ final class Dinov2 extends ConfiguredLayer {
      */
     NDArray process(Pass pass, NDArray images) {
         long batch = images.size(0);
-        long rows = images.size(2) / patch;
-        long columns = images.size(3) / patch;
-        NDArray seen = Conv2d.conv2d(images, pass.weight(patches), pass.weight(patchShift), new Shape(patch, patch))
-                .singletonOrThrow()
-                .reshape(batch, width, rows * columns)
-                .swapAxes(1, 2);
-        NDArray leading = leadingTokens(pass);
-        NDArray x = leading.broadcast(batch, leading.size(1), width)
-                .concat(seen.add(positions(pass, rows, columns)), 1)
-                .reshape(-1, width);
+        NDArray x = embeddings.apply(pass, images).reshape(-1, width);
         for (Block block : blocks) {
             x = block.apply(pass, x, batch);
         }
         return last.apply(pass, x).reshape(batch, -1, width);
-    }
-
-    /** (1, rows * columns, C): the position embeddings of a grid of patches. */
-    private NDArray positions(Pass pass, long rows, long columns) {
-        CubicCurve curve = registers == null ? CubicCurve.PLAIN : CubicCurve.SMOOTH;
-        NDArray learned = pass.exact(places).get(":, 1:").reshape(side, side, width);
-        return curve.resize(pass, learned, rows, columns).reshape(1, rows * columns, width);
-    }
-
-    /** (1, tokens, C): the class token and the registers. */
-    private NDArray leadingTokens(Pass pass) {
-        NDArray whole = pass.exact(classToken).add(pass.exact(places).get(":, 0:1"));
-        return registers == null ? whole : whole.concat(pass.exact(registers), 1);
     }
 
     /**
@@ -159,17 +121,12 @@ final class Dinov2 extends ConfiguredLayer {
      * @return (B, patches, features)
      */
     Value export(Pass pass, Value images, int rows, int columns) {
-        OnnxGraph graph = images.graph();
-        Tensor leading = EngineArrays.tensor(leadingTokens(pass));
-        Map<String, Object> strides = Map.of("strides", new long[] {patch, patch});
-        Value seen = images.apply("Conv", strides, graph.constant(patches), graph.constant(patchShift))
-                .reshape(0, width, -1)
-                .transpose(0, 2, 1)
-                .add(graph.constant(EngineArrays.tensor(positions(pass, rows, columns))));
-        Value x = graph.constant(leading).forEachOf(seen, 3).concat(1, seen);
+        Value x = embeddings.export(pass, images, rows, columns);
         for (Block block : blocks) {
             x = block.export(x);
         }
-        return last.export(x).split(1, leading.length(1), (long) rows * columns).get(1);
+        return last.export(x)
+                .split(1, embeddings.leading(), (long) rows * columns)
+                .get(1);
     }
 }

@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * A part of the network that names its weights as torch does: the names of the parts joined by dots. So torchvision's
@@ -133,10 +134,16 @@ public abstract class Layer {
      * @throws FlowCutException of type BadInput when the weights do not fit the network
      */
     public static <L extends Layer> L load(NDManager manager, Path weights, Supplier<L> empty) {
+        return load(manager, weights, UnaryOperator.identity(), empty);
+    }
+
+    /** @param nameInFile for a file that has other names for the weights */
+    public static <L extends Layer> L load(
+            NDManager manager, Path weights, UnaryOperator<String> nameInFile, Supplier<L> empty) {
         try {
             L network = empty.get();
             network.allocate(manager);
-            WeightsFile.load(weights, network.arrays());
+            WeightsFile.load(weights, network.arrays(), nameInFile);
             return network;
         } catch (RuntimeException e) {
             manager.close();

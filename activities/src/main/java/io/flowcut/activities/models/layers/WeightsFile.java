@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,13 @@ public final class WeightsFile {
         } catch (IOException e) {
             throw unreadable(file, e);
         }
+    }
+
+    /** The same from a file that has other names for the arrays. */
+    public static void load(Path file, Map<String, NDArray> arrays, UnaryOperator<String> nameInFile) {
+        Map<String, NDArray> renamed = new LinkedHashMap<>();
+        arrays.forEach((name, array) -> renamed.put(nameInFile.apply(name), array));
+        load(file, renamed);
     }
 
     private static void check(Path file, String name, @Nullable Place place, NDArray array) {

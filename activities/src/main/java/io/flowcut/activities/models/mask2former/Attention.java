@@ -53,14 +53,15 @@ final class Attention extends Layer {
      * frame.
      *
      * @param channels length of a code C, a multiple of 4
+     * @param inTime whether the codes tell the frame
      * @return (frames * height * width, C), frame by frame, row by row
      */
-    static float[] places(int frames, int height, int width, int channels) {
+    static float[] places(int frames, int height, int width, int channels, boolean inTime) {
         float[] codes = new float[frames * height * width * channels];
         int half = channels / 2;
         float[] rows = axis(height, half);
         float[] columns = axis(width, half);
-        float[] times = axis(frames, channels);
+        float[] times = inTime ? axis(frames, channels) : new float[frames * channels];
         int at = 0;
         for (int t = 0; t < frames; t++) {
             for (int y = 0; y < height; y++) {

@@ -21,10 +21,12 @@ import java.util.List;
  */
 final class DeformableEncoder extends Layer {
     private final int channels;
+    private final boolean published;
     private final Parameter levels;
     private final List<DeformableLayer> layers = new ArrayList<>();
 
-    DeformableEncoder(int channels, int heads, int levels, int count) {
+    DeformableEncoder(int channels, int heads, int levels, int count, boolean published) {
+        this.published = published;
         this.channels = channels;
         this.levels = weight("level_embed", Start.normal(1), levels, channels);
         for (int i = 0; i < count; i++) {
@@ -43,8 +45,9 @@ final class DeformableEncoder extends Layer {
             shapes.add(shape);
             NDArray level = Pass.exact(features.get(i)).reshape(shape.get(0), channels, -1);
             tokens.add(level.swapAxes(1, 2));
-            // One frame at a time: no place in time.
-            float[] code = Attention.places(1, (int) shape.get(2), (int) shape.get(3), channels);
+            // It sees one frame at a time. FlowCut's own layout gives that the position of a clip's only frame.
+            float[] code =
+                    Attention.places(1, (int) shape.get(2), (int) shape.get(3), channels, /* inTime= */ !published);
             NDArray levelCode = codes.get(i).reshape(1, 1, channels);
             places.add(pass.constant(code, 1, level.size(2), channels).add(levelCode));
         }

@@ -20,7 +20,6 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -42,24 +41,15 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
     public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
         try (runtime) {
             Optional<String> weights = Optional.of(config.network().weights()).filter(name -> !name.isEmpty());
-            return new Mask2FormerLearner(config, clips, weights.map(name -> backbone(name, runtime.cache())));
+            return new Mask2FormerLearner(
+                    config, clips, weights.map(name -> InitialWeights.find(name, runtime.cache())));
         }
-    }
-
-    /** Weights that the backbone starts from. */
-    private static Path backbone(String name, ModelCache cache) {
-        Path folder = name.contains("/") ? Path.of(name) : cache.locate(name);
-        Path file = Files.isDirectory(folder) ? folder.resolve(ModelDescription.WEIGHTS) : folder;
-        if (!Files.isRegularFile(file)) {
-            throw missingModel("network.weights: " + name, "no file " + file);
-        }
-        return file;
     }
 
     @Override
     public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
         try {
-            return Sha256.of(backbone(weights, cache));
+            return Sha256.of(InitialWeights.find(weights, cache).file());
         } catch (IOException e) {
             throw missingModel("network.weights: " + weights, "cannot be read: " + e.getMessage(), e);
         }

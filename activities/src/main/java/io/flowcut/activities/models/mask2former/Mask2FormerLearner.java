@@ -4,11 +4,11 @@ import ai.djl.ndarray.NDManager;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
-import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import java.nio.file.Path;
@@ -21,27 +21,28 @@ import java.util.stream.LongStream;
 public final class Mask2FormerLearner implements Learner {
     private final TrainingConfig config;
     private final ClipSource clips;
-    private final Optional<Path> backbone;
+    private final Optional<InitialWeights> initial;
+    private final NetworkConfig layout;
     private final VideoMaskNetwork network;
     private final ClipInput input;
     private final ReadAhead<Batch> batches;
 
     private record Batch(List<TrainingClip> clips, ClipInput.Values input) {}
 
-    /** @param backbone weights of torchvision that the backbone starts from, a safetensors file */
-    public Mask2FormerLearner(TrainingConfig config, ClipSource clips, Optional<Path> backbone) {
+    public Mask2FormerLearner(TrainingConfig config, ClipSource clips, Optional<InitialWeights> initial) {
         this.config = config;
         this.clips = clips;
-        this.backbone = backbone;
-        network = new VideoMaskNetwork(config.network());
-        input = new ClipInput(config.network());
+        this.initial = initial;
+        layout = initial.map(weights -> weights.adapt(config.network())).orElse(config.network());
+        network = new VideoMaskNetwork(layout);
+        input = new ClipInput(layout);
         batches = new ReadAhead<>("flowcut-batches", this::read, config.loop().batch(), 1);
     }
 
     @Override
     public Layer start(NDManager manager) {
         network.start(manager, config.loop().seed());
-        backbone.ifPresent(file -> WeightsFile.load(file, network.pretrainedArrays()));
+        initial.ifPresent(weights -> weights.loadInto(network));
         return network;
     }
 
@@ -63,7 +64,8 @@ public final class Mask2FormerLearner implements Learner {
     @Override
     public void export(Path folder, long step) {
         TrainingLoopConfig loop = config.loop();
-        Mask2Former.describe(config.network(), loop.clipFrames(), step, loop.seed())
+        Mask2Former.describe(layout, loop.clipFrames(), step, loop.seed())
+                .startedFrom(initial.map(InitialWeights::description).orElse(""))
                 .write(folder);
     }
 

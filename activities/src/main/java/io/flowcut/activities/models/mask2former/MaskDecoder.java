@@ -30,6 +30,7 @@ final class MaskDecoder extends Layer {
 
     private final int channels;
     private final int queries;
+    private final boolean published;
     private final Parameter content;
     private final Parameter places;
     private final Parameter levels;
@@ -41,6 +42,7 @@ final class MaskDecoder extends Layer {
     MaskDecoder(NetworkConfig config) {
         channels = config.channels();
         queries = config.queries();
+        published = config.published();
         content = weight("query_feat", Start.normal(1), queries, channels);
         places = weight("query_embed", Start.normal(1), queries, channels);
         levels = weight("level_embed", Start.normal(1), LEVELS, channels);
@@ -70,21 +72,25 @@ final class MaskDecoder extends Layer {
                     .transpose(0, 1, 3, 2)
                     .reshape(clips, count, channels)
                     .add(levelCodes.get(level));
-            NDArray place = pass.constant(Attention.places(frames, height, width, channels), 1, count, channels);
+            NDArray place = pass.constant(
+                    Attention.places(frames, height, width, channels, /* inTime= */ true), 1, count, channels);
             tokens.add(token);
             keys.add(token.add(place));
         }
         NDArray masks = pyramid.masks();
         Shape size = masks.getShape();
         NDArray fine = masks.reshape(clips, frames, channels, size.get(2) * size.get(3));
-        NDArray foreground = Pass.exact(pyramid.foreground()).reshape(clips, frames, 1, size.get(2), size.get(3));
+        Shape plane = new Shape(clips, frames, 1, size.get(2), size.get(3));
+        NDArray foreground = pyramid.foreground()
+                .map(logits -> Pass.exact(logits).reshape(plane))
+                .orElseGet(() -> pass.manager().zeros(plane));
         NDArray value = pass.exact(content).expandDims(0).broadcast(new Shape(clips, queries, channels));
         NDArray asked = pass.exact(places).expandDims(0);
         NetworkOutput output = new NetworkOutput(new NDList(), new NDList());
         predict(pass, value, fine, foreground, output);
         for (int i = 0; i < layers.size(); i++) {
             int level = i % LEVELS;
-            NDArray bias = bias(output.maskLogits().get(i), attended.get(level).getShape());
+            NDArray bias = bias(output.maskLogits().get(i), attended.get(level).getShape(), !published);
             value = layers.get(i).decode(pass, value, asked, keys.get(level), tokens.get(level), bias);
             predict(pass, value, fine, foreground, output);
         }
@@ -109,10 +115,10 @@ final class MaskDecoder extends Layer {
      * Where queries may look: (B, Q, T * h * w), 0 inside their masks and very low outside; 0 everywhere for a query
      * whose mask is empty, and no gradient.
      */
-    static NDArray bias(NDArray maskLogits, Shape level) {
+    static NDArray bias(NDArray maskLogits, Shape level, boolean antialiased) {
         Shape shape = maskLogits.getShape();
         NDArray flat = maskLogits.stopGradient().reshape(new Shape(-1).addAll(shape.slice(2)));
-        NDArray outside = Layers.scale(flat, level)
+        NDArray outside = (antialiased ? Layers.scale(flat, level) : subsampled(flat, level))
                 .lt(0)
                 .toType(DataType.FLOAT32, false)
                 .reshape(shape.slice(0, 3).add(-1))
@@ -120,6 +126,17 @@ final class MaskDecoder extends Layer {
                 .reshape(shape.get(0), shape.get(2), -1);
         NDArray everywhere = outside.min(new int[] {2}, true);
         return outside.sub(everywhere).mul(NEVER);
+    }
+
+    /** Bilinear without antialiasing, which DJL lacks. For an even factor, that is the mean of the four pixels at the centre of each cell. */
+    private static NDArray subsampled(NDArray masks, Shape level) {
+        long factor = masks.size(2) / level.get(2);
+        String centre = (factor / 2 - 1) + ":" + (factor / 2 + 1);
+        return masks.reshape(-1, factor, level.get(3), factor)
+                .get(":, " + centre + ", :, " + centre)
+                .mean(new int[] {3})
+                .mean(new int[] {1})
+                .reshape(masks.size(0), masks.size(1), level.get(2), level.get(3));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
@@ -38,7 +39,12 @@ public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
      * @throws FlowCutException of type MissingModel when it is another kind of model
      */
     static FrozenBackbone of(ModelFolder folder, Engines engines) {
-        if (folder.card().kind() != ModelCard.Kind.FEATURES || folder.engine() != ModelFolder.Engine.WEIGHTS) {
+        boolean isDinov2 = folder.engine() == ModelFolder.Engine.WEIGHTS
+                && Dinov2Network.ARCHITECTURE
+                        .hub()
+                        .types()
+                        .contains(TransformersConfig.type(TransformersConfig.beside(folder.modelFile())));
+        if (!isDinov2) {
             throw missingModel(
                     "network.weights: " + folder.path(), "not a DINOv2 from the hub, such as facebook/dinov2-base");
         }

@@ -15,7 +15,6 @@ import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The default trained model as an architecture. */
@@ -37,9 +36,9 @@ public final class Solo implements Trainable {
 
     /** @param weights a name in the model cache, a model folder, or the hub's name of a model that was added */
     private static ModelFolder folder(String weights, ModelCache cache) {
-        boolean onHub = weights.matches("[\\w-]+/[\\w.-]+") && !Files.exists(Path.of(weights));
-        String name = onHub ? weights.substring(weights.indexOf('/') + 1) : weights;
-        return cache.find(name, Dinov2Network.ARCHITECTURE.hub().names());
+        return cache.find(
+                ModelCache.withoutPublisher(weights),
+                Dinov2Network.ARCHITECTURE.hub().names());
     }
 
     @Override

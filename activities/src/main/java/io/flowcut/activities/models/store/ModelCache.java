@@ -29,6 +29,12 @@ public record ModelCache(Path root, Path earlier) {
         return root.resolve(checked(name));
     }
 
+    /** The name in the cache for a name on the hub, such as facebook/dinov2-base. Other names and paths stay as they are. */
+    public static String withoutPublisher(String name) {
+        boolean onHub = name.matches("[\\w-]+/[\\w.-]+") && !Files.exists(Path.of(name));
+        return onHub ? name.substring(name.indexOf('/') + 1) : name;
+    }
+
     private static String checked(String name) {
         if (!ModelCard.isName(name)) {
             throw missingModel("model " + name, "not a name of a model");

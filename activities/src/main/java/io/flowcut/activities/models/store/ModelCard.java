@@ -173,6 +173,8 @@ public record ModelCard(
         CLASSES,
         /** An image in; its objects out, each with a class, a score, and a box or a mask. */
         DETECTOR,
+        /** Weights that a training starts from. They are not run as they are. */
+        TRAINING,
         /** The cues of a frame (1, 16, H, W) in, its foreground (1, 1, H, W) out. Only the shipped one is used. */
         FUSION,
         /** An image and its tokens in, the scores and masks of its instances out. Only the shipped one is used. */

@@ -49,4 +49,14 @@ public final class TransformersConfig {
     public static String type(JsonNode config) {
         return config.path("model_type").asText("of no kind");
     }
+
+    /** Whether the weights are those of a backbone with a classifier on top. */
+    public static boolean isClassifier(JsonNode config) {
+        return config.at("/architectures/0").asText().endsWith("ForImageClassification");
+    }
+
+    /** What the names of the backbone's weights begin with. */
+    public static String prefixOfBackbone(JsonNode config) {
+        return isClassifier(config) ? type(config) + "." : "";
+    }
 }

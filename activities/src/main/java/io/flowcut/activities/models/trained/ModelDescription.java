@@ -21,6 +21,7 @@ import java.util.List;
  * @param input how frames become numbers, for readers; FlowCut knows
  * @param look digest of the checkpoint that its patch descriptors came from; empty for a network without them
  * @param classes the names of the classes that it tells apart, in the order of its outputs; none for a Mask2Former
+ * @param initialWeights where the pretrained weights of a Mask2Former came from, and what they learned from; empty without any
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
@@ -32,7 +33,8 @@ public record ModelDescription(
         String look,
         long step,
         int seed,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> classes) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> classes,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String initialWeights) {
     /** Name of the description in a model folder. */
     public static final String FILE = "model.json";
 
@@ -53,6 +55,23 @@ public record ModelDescription(
 
     public ModelDescription {
         classes = classes == null ? List.of() : List.copyOf(classes);
+        initialWeights = initialWeights == null ? "" : initialWeights;
+    }
+
+    public ModelDescription(
+            int format,
+            NetworkConfig network,
+            int clipFrames,
+            String input,
+            String look,
+            long step,
+            int seed,
+            List<String> classes) {
+        this(format, network, clipFrames, input, look, step, seed, classes, "");
+    }
+
+    public ModelDescription startedFrom(String weights) {
+        return new ModelDescription(format, network, clipFrames, input, look, step, seed, classes, weights);
     }
 
     /**

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -61,16 +60,10 @@ class MakersDetectorsTest {
 
     @BeforeAll
     static void export() throws Exception {
-        String python = System.getenv("FLOWCUT_DETECTORS_PYTHON");
-        if (python == null && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
-            throw new IllegalStateException("FLOWCUT_DETECTORS_PYTHON is not set");
-        }
-        Assumptions.assumeTrue(python != null, "skipped: FLOWCUT_DETECTORS_PYTHON names no Python with Ultralytics");
+        Path python = ExportedModels.makersPython();
         new HuggingFaceHub(HubOptions.of(System.getenv()))
                 .fetch(DETR, "main", List.of("config.json", "model.safetensors"), Progress.NONE);
-        Path script = Path.of(
-                MakersDetectorsTest.class.getResource("/detectors/reference.py").toURI());
-        exports = ExportedModels.ofPinnedTools(Path.of(python), script, Path.of("..", ".ci", "detectors.txt"));
+        exports = ExportedModels.ofMakersTools(python, "detectors/reference.py");
         photo = Pictures.read(exports.resolve("photo.png"));
         blocks = Pictures.read(exports.resolve("blocks.png"));
     }

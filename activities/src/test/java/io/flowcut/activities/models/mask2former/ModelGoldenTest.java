@@ -69,7 +69,7 @@ class ModelGoldenTest {
         NDArray places = golden.leaf("in.places");
         NDArray keys = golden.leaf("in.keys");
         NDArray tokens = golden.leaf("in.tokens");
-        NDArray bias = MaskDecoder.bias(golden.array("in.masks"), new Shape(4, 16, 3, 4));
+        NDArray bias = MaskDecoder.bias(golden.array("in.masks"), new Shape(4, 16, 3, 4), true);
         golden.same("out.blocked", bias.lt(0).toType(DataType.FLOAT32, false));
         NDArray decoded = layer.decode(pass, queries, places, keys, tokens, bias);
         golden.same("out.queries", decoded);

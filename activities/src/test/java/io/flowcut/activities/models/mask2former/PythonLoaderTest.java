@@ -53,6 +53,10 @@ class PythonLoaderTest {
                 Arguments.of(
                         new NetworkConfig(
                                 "resnet50", "given", 64, 96, 32, 4, 6, 4, 48, true, 2, false, false, false, "", 0),
+                        0.001),
+                Arguments.of(
+                        new NetworkConfig(
+                                "tiny", "", 64, 96, 32, 4, 6, 4, 48, true, 2, false, false, false, "", 0, true),
                         0.001));
     }
 

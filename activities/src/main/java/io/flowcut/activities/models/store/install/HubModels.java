@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Architecture;
+import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.models.hub.Snapshot;
@@ -74,7 +75,7 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
         int dimension = sizes.path("hidden_size").asInt();
         ModelCard card = ModelCard.of(name, network.kind(), origin, WEIGHTS, input, patch, dimension)
                 .as(name, digest, false);
-        return network.kind() == ModelCard.Kind.FEATURES ? card.withAlikeTokens() : card;
+        return network.equals(Dinov2Network.ARCHITECTURE) ? card.withAlikeTokens() : card;
     }
 
     /** Shards become one file, since a model's card names one file and its digest. */

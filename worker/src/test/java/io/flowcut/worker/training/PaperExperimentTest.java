@@ -1,0 +1,115 @@
+package io.flowcut.worker.training;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.io.Resources;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.testing.TinyModels;
+import io.flowcut.mlflow.RealMlflow;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.worker.config.Preset;
+import io.flowcut.worker.service.StandardPipeline;
+import io.flowcut.workflows.config.NetworkConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The preset paper-experiment, with tiny networks in the place of RAFT, DINO and ResNet-50. */
+class PaperExperimentTest {
+
+    private static final List<String> TINY = List.of(
+            "flow.model=raft",
+            "flow.maxSide=96",
+            "features.model=vit",
+            "features.size=64x96",
+            "network.backbone=tiny",
+            "network.height=32",
+            "network.width=64",
+            "network.queries=4",
+            "training.steps=1",
+            "training.batch=1",
+            "training.accumulation=1");
+
+    @TempDir
+    Path folder;
+
+    private final Map<String, String> environment = new HashMap<>();
+
+    private TrainingProgram.Run run(String command) {
+        List<String> arguments = Stream.of(command.split(" "))
+                .map(word -> word.replace("./", folder + "/"))
+                .toList();
+        return TrainingProgram.run(environment, new StandardPipeline(environment), arguments);
+    }
+
+    private void succeed(String command) {
+        TrainingProgram.Run run = run(command);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+    }
+
+    private JsonNode json(String file) throws IOException {
+        return Json.COMPACT.readTree(folder.resolve(file).toFile());
+    }
+
+    @Test
+    void eachSettingSaysWhereItsValueComesFrom() throws IOException {
+        assertThat(Resources.readLines(Resources.getResource("presets/paper-experiment.yaml"), StandardCharsets.UTF_8))
+                .filteredOn(line -> line.startsWith(" "))
+                .hasSize(Preset.PAPER_EXPERIMENT.settings().size())
+                .allMatch(line -> line.matches(".* # (paper|related: |ours).*"));
+    }
+
+    @Test
+    @Tag("slow")
+    void oneCommandRunsAllStagesAsOneRunToWhichEvaluationsAddTheirMetrics() throws Exception {
+        RealMlflow mlflow = RealMlflow.shared();
+        TinyModels.create(folder.resolve("models"));
+        succeed("generate --clips 1 --frames 6 --size 96x64 --out ./clips");
+        environment.put(Tracking.URI_VARIABLE, mlflow.uri());
+        environment.put("MLFLOW_EXPERIMENT_NAME", "paper");
+        environment.put("FLOWCUT_MODELS_CACHE", folder.resolve("models").toString());
+        environment.put("FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch").toString());
+        String experiment = "self-train ./clips/frames --preset paper-experiment --register= --out ./out --set "
+                + String.join(" --set ", TINY);
+
+        assertThat(run(experiment).err()).contains("network.weights: cutler-r50");
+        assertThat(folder.resolve("out/labels"))
+                .as("missing weights are noticed at once")
+                .doesNotExist();
+
+        succeed(experiment + " --set network.weights=");
+        succeed("predict ./clips/frames --model ./out/training/model --out ./out/other");
+        for (String stage : List.of("labels", "predicted", "other")) {
+            succeed("evaluate ytvis --gt ./clips/annotations.json --pred ./out/" + stage + "/annotations.json");
+        }
+
+        assertThat(json("out/labels/run.json").get("steps").findValuesAsText("step"))
+                .contains("flow", "features", "ncut", "crf");
+        assertThat(json("out/dataset/train.json").get("annotations").findValues("segmentations"))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(
+                        json("out/labels/segments.json").get("annotations").findValues("segmentations"));
+        NetworkConfig network =
+                ModelDescription.read(folder.resolve("out/training/model")).network();
+        assertThat(network.published()).isTrue();
+        assertThat(List.of(network.channels(), network.encoderLayers(), network.layers()))
+                .containsExactly(256, 6, 9);
+        assertThat(mlflow.runs("paper"))
+                .filteredOn(run -> run.at("/info/run_name").asText().startsWith("self-train"))
+                .singleElement()
+                .satisfies(run -> {
+                    assertThat(run.at("/info/status").asText()).isEqualTo("FINISHED");
+                    assertThat(run.at("/data/metrics").findValuesAsText("key"))
+                            .contains("labels/ytvis/AP", "predicted/ytvis/AP", "other/ytvis/AP");
+                });
+    }
+}
