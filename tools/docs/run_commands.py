@@ -35,8 +35,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").glob("*.md")), ROOT / "helm/flowcut/README.md",
-         ROOT / "tools/README.md"]
+PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md",
+         # The pages that start servers of their own come first, so that the shared ones are started only once.
+         *sorted((ROOT / "docs").glob("*.md"), key=lambda page: (not page.name.startswith("cluster"), page.name)),
+         ROOT / "helm/flowcut/README.md", ROOT / "tools/README.md"]
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|(?P<continues>run in the same shell)|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
 COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo |mkdir |kill )")
 SECONDS = 600

@@ -227,6 +227,7 @@ class ClassesCommandTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aNameStaysTextInEveryOutputAndAPersonsNameWins() throws IOException {
         useColours();
         clip("a");

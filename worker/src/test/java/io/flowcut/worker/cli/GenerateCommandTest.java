@@ -9,6 +9,7 @@ import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GenerateCommandTest extends CommandTest {
@@ -30,6 +31,7 @@ class GenerateCommandTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void truthIsALabelOutputThatScoresFullyAgainstItselfAndCanBeAssembled() throws IOException {
         assertThat(generate("a", 7)).as(err.toString()).isZero();
         assertThat(folder.resolve("a/frames/seed7-00002/00004.png")).exists();
@@ -73,6 +75,7 @@ class GenerateCommandTest extends CommandTest {
     }
 
     @Test
+    @Tag("slow")
     void miceAreTrackedByBackgroundSubtractionAsTheTutorialsSay() throws IOException {
         assertThat(run(
                         "generate",

@@ -143,7 +143,16 @@ class SameNameTest extends CommandTest {
     /** PyTorch takes its time. */
     @Test
     void theDatasetIsTrainedOn() throws IOException {
-        succeed("train", "--data", path("dataset"), "--out", path("trained"), "--set", "training.steps=2");
+        succeed(
+                "train",
+                "--data",
+                path("dataset"),
+                "--out",
+                path("trained"),
+                "--set=training.steps=2",
+                "--set=training.batch=1",
+                "--set=network.height=96",
+                "--set=network.width=160");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
     }
 }

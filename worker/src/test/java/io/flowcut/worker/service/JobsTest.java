@@ -100,7 +100,9 @@ class JobsTest {
                         .setIdentity(identity);
                 var unused = client.getWorkflowServiceStubs().futureStub().pollActivityTaskQueue(poll.build());
             }
-            cluster.workerInThisProcess("--queues", "cpu");
+            cluster.worker("--queues", "cpu");
+            // A worker first counts the others a second after its start.
+            TimeUnit.SECONDS.sleep(2);
 
             String job = cluster.run(
                             "submit", videos.toString(), "--out", cluster.out().toString())

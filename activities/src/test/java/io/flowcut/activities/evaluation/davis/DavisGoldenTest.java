@@ -52,6 +52,7 @@ class DavisGoldenTest {
 
     /** The official J and F of one object, from masks that hold nothing but it and the object that was given to it. */
     @Test
+    @Tag("slow")
     void singleObjectsHaveTheOfficialFiguresWithoutTheFirstAndLastFrame(@TempDir Path folder) throws IOException {
         Path golden = Golden.folder("davis");
         JsonNode object = new ObjectMapper()

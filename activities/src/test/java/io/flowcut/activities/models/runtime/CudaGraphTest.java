@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,7 @@ class CudaGraphTest {
     }
 
     @Test
+    @Tag("slow")
     void theInstanceNetworkGivesTheSameWhenRewritten() throws IOException {
         assertSameWhenRewritten(
                 ModelProto.parseFrom(ShippedModel.INSTANCES.read()), random(1, 3, 160, 160), random(1, 100, 384));

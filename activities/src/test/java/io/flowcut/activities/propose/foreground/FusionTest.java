@@ -61,6 +61,7 @@ class FusionTest {
     }
 
     @Test
+    @Tag("slow")
     void anObjectStaysWhileItWaits() {
         int[] places =
                 IntStream.range(0, 30).map(t -> 80 + 4 * Math.max(0, t - 18)).toArray();

@@ -157,6 +157,7 @@ class DatasetClipsTest {
     }
 
     @Test
+    @Tag("slow")
     void whatPicturesShowMovesWithThem() {
         Map<String, Object> network = Map.of("height", 96, "width", 160, "look", true);
         Map<String, Object> loop = Map.of("seed", 3, "batch", 1);

@@ -142,6 +142,7 @@ class SoloTrainingTest {
     }
 
     @Test
+    @Tag("slow")
     void resumedOnAHostWithoutItsSamplesItEndsWithTheSameFile() {
         train(4, "scratch", session -> {
             advance(session, 2);
@@ -159,6 +160,7 @@ class SoloTrainingTest {
     }
 
     @Test
+    @Tag("slow")
     void halfPrecisionGivesAboutTheSameLoss() {
         List<Double> losses = new ArrayList<>();
         for (DataType each : List.of(DataType.FLOAT32, DataType.FLOAT16)) {
