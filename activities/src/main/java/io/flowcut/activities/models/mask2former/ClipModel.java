@@ -21,7 +21,7 @@ import java.util.function.IntFunction;
 /** A trained Mask2Former, which sees clips. */
 final class ClipModel implements InstanceModel {
 
-    /** Frames of a clip, as in training. */
+    /** Frames of a clip, as in training. Longer windows give worse masks and more identity switches (docs/benchmarks.md). */
     private static final int FRAMES = 2;
 
     private final Summary summary;
