@@ -30,10 +30,12 @@ import java.util.stream.Stream;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A video in a real S3 server that is too large to be copied whole. */
+@Tag("slow")
 class LargeFileInS3Test {
     private static final int FRAMES = 60;
     private static final long SCRATCH = 4L * FileBlocks.BLOCK;

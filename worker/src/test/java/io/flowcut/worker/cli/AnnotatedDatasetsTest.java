@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code flowcut dataset assemble} with the datasets of other tools. */
+@Tag("slow")
 class AnnotatedDatasetsTest extends CommandTest {
     private static final String TRIANGLE = " 0.1 0.1 0.9 0.1 0.1 0.9\n";
 
@@ -179,7 +180,6 @@ class AnnotatedDatasetsTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aModelTrainsOnThemForTwoRounds() throws IOException {
         assembleAll();
         List<String> train = List.of(
@@ -204,7 +204,6 @@ class AnnotatedDatasetsTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void datasetsInS3GiveTheSameSegments() throws Exception {
         writeYolo();
         writeCoco();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Naming the tracks of clips in which a red disc and a blue, striped square move. */
 @Timeout(60)
+@Tag("slow")
 class ClassesCommandTest extends CommandTest {
     private static final int WIDTH = 160;
     private static final int HEIGHT = 112;
@@ -227,7 +228,6 @@ class ClassesCommandTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aNameStaysTextInEveryOutputAndAPersonsNameWins() throws IOException {
         useColours();
         clip("a");
@@ -278,7 +278,6 @@ class ClassesCommandTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void examplesNameTracksWhetherTheyAreImagesClustersOrTracksThatAPersonNamed() throws IOException {
         clip("a");
         clip("b");

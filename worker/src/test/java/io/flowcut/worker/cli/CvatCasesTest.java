@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files from CVAT that FlowCut misread. All were made on the labels that the release of format 2 wrote of the video cam. */
+@Tag("slow")
 class CvatCasesTest extends CommandTest {
     @BeforeEach
     void copy() throws IOException {
@@ -87,7 +88,6 @@ class CvatCasesTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void copiesOfAVideoAreOnOneSideOfTheSplit() throws IOException {
         Path video = folder.resolve("videos/day2/cam.mp4");
         Files.copy(video, video.resolveSibling("cam (1).mp4"));

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * correction in them, the dataset made of these, and a model. Whatever lies in /srv/flowcut today does not matter, since
  * the video beside a moved output comes first if it has the content that was labelled.
  */
+@Tag("slow")
 class ReleasedOutputTest extends CommandTest {
     private static final Pattern TRACK = Pattern.compile("<track .*?</track>", Pattern.DOTALL);
 
@@ -121,7 +122,6 @@ class ReleasedOutputTest extends CommandTest {
 
     /** PyTorch takes its time. */
     @Test
-    @Tag("slow")
     void theModelPredictsAndTheDatasetIsTrainedOn() throws IOException {
         unpackRelease("d3953f2");
         succeed("predict", path("clip.mp4"), "--model", path("model"), "--out", path("predicted"));
@@ -297,7 +297,6 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void promptsAreLabelledAgainAndKeepTheirReview() throws IOException {
         unpackRelease("31aa8f7f");
         String sam = "facebook/sam2.1-hiera-tiny";
@@ -332,7 +331,6 @@ class ReleasedOutputTest extends CommandTest {
     /** The models of these releases are too large for the repository, so each release itself trains one. */
     @ParameterizedTest
     @CsvSource({"OLDEST, 913ce73d, blue red crate", "LAST, 31aa8f7f, red blue crate"})
-    @Tag("slow")
     void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
         unpackRelease(commit);
         List<String> train = List.of(
@@ -355,7 +353,6 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aDatasetOfReviewedPromptsIsTrainedOn() throws IOException {
         unpackRelease("31aa8f7f");
         succeed(
@@ -412,7 +409,6 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void theModelOfASceneFindsItsCellsAndIsTrainedFurtherOnTheDataset() throws IOException {
         unpackRelease("efefd03e");
         succeed("predict", path("cells.tif"), "--model", path("model"), "--out", path("predicted"));
@@ -487,7 +483,6 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aSelfTrainedModelFindsItsMiceAndIsTrainedFurtherOnItsConfirmedLabels() throws IOException {
         unpackRelease("feac3180");
         succeed("predict", path("mice.mp4"), "--model", path("model"), "--out", path("predicted"));

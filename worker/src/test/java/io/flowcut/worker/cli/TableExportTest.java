@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TableExportTest extends CommandTest {
     private static final int WIDTH = 200;
     private static final int HEIGHT = 100;
@@ -371,7 +372,6 @@ class TableExportTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void timesAndPlacesAreThoseOfTheWholeVideoWhereverItsLabelsLie() throws Exception {
         // 50 pixels a second, filmed at 25 and then at 5 frames a second.
         long[] times = IntStream.range(0, 34)
@@ -414,7 +414,6 @@ class TableExportTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void tracksNameTheirRegionAndAScaleHoldsInTheDirectionThatItWasMeasuredIn() throws Exception {
         Path video = TestVideo.mpeg4("mov", WIDTH, HEIGHT)
                 .pixelAspect(1.25)
@@ -435,7 +434,6 @@ class TableExportTest extends CommandTest {
     }
 
     @Test
-    @Tag("slow")
     void repeatedFramesMakeNoLeapsInSpeed() throws Exception {
         label(TestVideo.motionJpeg("mov", WIDTH, HEIGHT)
                 .showing(t -> arena(20 + t / 2 * 8))

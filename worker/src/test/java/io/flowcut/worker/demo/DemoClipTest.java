@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class DemoClipTest {
     private static final DemoClip.Options SMALL = new DemoClip.Options(7, 12, 3, 216, 120);
 
@@ -55,7 +56,6 @@ class DemoClipTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 11, 20})
-    @Tag("slow")
     void objectsAreOfOrdinarySizeAndMove(long seed) {
         DemoClip.Options options = new DemoClip.Options(seed, 24, 3, 432, 240);
         DemoClip clip = new DemoClip(options);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class FootageRunTest {
     @TempDir
     Path folder;
@@ -69,7 +70,6 @@ class FootageRunTest {
     }
 
     @Test
-    @Tag("slow")
     void aCorrectionOfARangeStaysWhenAllIsLabelledAndTakesNothingFromTheRest() throws IOException {
         Path frames = Outputs.clip(folder.resolve("clip"), 12);
         JsonNode part = label(frames, "out", "--end", "6f");
@@ -95,7 +95,6 @@ class FootageRunTest {
     }
 
     @Test
-    @Tag("slow")
     void aPreviewLabelsTheMiddleEstimatesTheWholeAndLeavesEarlierLabelsAlone() throws IOException {
         Path frames = Outputs.clip(folder.resolve("clip"), 130);
         Path earlier =
@@ -112,7 +111,6 @@ class FootageRunTest {
         assertThat(earlier).hasContent("earlier");
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "black-bars, bars.mp4, plain.mp4, 194",

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole program with the tiny random networks of the golden data; what they label means nothing. */
+@Tag("slow")
 class LabelWithModelsTest {
     private static final int FRAMES = 5;
 

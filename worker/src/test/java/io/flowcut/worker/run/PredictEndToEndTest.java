@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code flowcut predict} through its command line, with a model that needs no training. */
+@Tag("slow")
 class PredictEndToEndTest {
     private static final int FRAMES = 7;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store on a disk, and one in a real S3 server in this process. */
+@Tag("slow")
 class ArtifactStoreTest {
     private static final String TEXT = "text/plain";
     private static final String KEY = StepKey.of("test", 1).hex();
@@ -256,7 +257,6 @@ class ArtifactStoreTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void aKilledProcessLeavesWholeObjectsOnly() throws Exception {
         Process killed = startWriter();
         Process other = startWriter();
