@@ -21,6 +21,10 @@
       <outputDirectory>licenses</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/src/main/resources/presets</directory>
+      <outputDirectory>presets</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${project.build.directory}/generated-sources/license</directory>
       <outputDirectory>/</outputDirectory>
       <includes>

@@ -50,7 +50,7 @@ public record AssemblyConfig(
         String copy,
 
         @Setting(
-                "whether segments have only the masks that were matched, as in the paper; otherwise the tracks complete them, and frames without a match are added")
+                "without assembly.confirm: whether segments have only the masks that were matched, as in the paper; otherwise the tracks complete them, and frames without a match are added")
         @Added
         boolean pairsOnly)
         implements Strict {
