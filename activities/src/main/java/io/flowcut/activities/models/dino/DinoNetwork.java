@@ -3,6 +3,7 @@ package io.flowcut.activities.models.dino;
 import ai.djl.ndarray.NDManager;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.architecture.Architecture;
+import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
@@ -21,7 +22,7 @@ public final class DinoNetwork implements TensorNetwork {
             ModelCard.Kind.FEATURES,
             new Architecture.Hub(List.of("facebook/dino-vit"), List.of("vit"), List.of()),
             (folder, placement) -> new DinoNetwork(placement.newManager(), folder.modelFile()),
-            FeaturesTrial::run,
+            DinoNetwork::trial,
             1);
 
     private final NDManager manager;
@@ -36,6 +37,12 @@ public final class DinoNetwork implements TensorNetwork {
         JsonNode config = TransformersConfig.beside(weights);
         String prefix = TransformersConfig.prefixOfBackbone(config);
         network = Layer.load(manager, weights, name -> prefix + name, () -> new Dino(config));
+    }
+
+    /** Its keys are cut as they are, with those of the flow's image, however alike they are on the trial's texture. */
+    private static Finding trial(Architecture.Trial<TensorNetwork> trial) {
+        Finding found = FeaturesTrial.run(trial);
+        return found.isRight() ? Finding.right(found.text()) : found;
     }
 
     /** The keys (B, tokens, features) of images (B, 3, H, W). */
