@@ -220,10 +220,6 @@ public final class Benchmark {
                         List.of(ObjectCrop.whole(texture.part(0, 0, ObjectCrop.SIDE, ObjectCrop.SIDE, false)));
                 yield batched(4, views, false, encoder::embedEach, Embedding::values);
             }
-            case TRAINING ->
-                throw new FlowCutException(
-                        ErrorType.BAD_MODEL,
-                        folder.path() + ": these are weights to start a training from, and do not run by themselves");
             default ->
                 throw new FlowCutException(
                         ErrorType.BAD_MODEL,

@@ -126,16 +126,7 @@ class ReleasedOutputTest extends CommandTest {
         unpackRelease("d3953f2");
         succeed("predict", path("clip.mp4"), "--model", path("model"), "--out", path("predicted"));
         assertThat(files("predicted/masks")).hasSize(16);
-        succeed(
-                "train",
-                "--data",
-                path("dataset"),
-                "--out",
-                path("trained"),
-                "--set",
-                "training.steps=2",
-                "--set",
-                "training.batch=1");
+        succeed(briefTraining());
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
         succeed("predict", path("clip.mp4"), "--model", path("trained/model"), "--out", path("again"));
         succeed("label", path("clip.mp4"), "--detector", path("trained/model"), "--out", path("detected"));
@@ -333,16 +324,7 @@ class ReleasedOutputTest extends CommandTest {
     @CsvSource({"OLDEST, 913ce73d, blue red crate", "LAST, 31aa8f7f, red blue crate"})
     void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
         unpackRelease(commit);
-        List<String> train = List.of(
-                "train",
-                "--data",
-                path("dataset"),
-                "--out",
-                path("trained"),
-                "--set",
-                "training.steps=2",
-                "--set",
-                "training.batch=1");
+        List<String> train = List.of(briefTraining());
         try (ProgramProcess training = ProgramProcess.released(release, folder, "train", Map.of(), train)) {
             assertThat(training.waitFor(600)).as(training::err).isZero();
         }
@@ -355,16 +337,7 @@ class ReleasedOutputTest extends CommandTest {
     @Test
     void aDatasetOfReviewedPromptsIsTrainedOn() throws IOException {
         unpackRelease("31aa8f7f");
-        succeed(
-                "train",
-                "--data",
-                path("dataset"),
-                "--out",
-                path("trained"),
-                "--set",
-                "training.steps=2",
-                "--set",
-                "training.batch=1");
+        succeed(briefTraining());
         JsonNode model = json("trained/model/model.json");
         assertThat(model.get("step").asInt()).isEqualTo(2);
         assertThat(model.get("classes")).isEqualTo(json("dataset/dataset.json").get("classes"));
@@ -498,5 +471,19 @@ class ReleasedOutputTest extends CommandTest {
                 "--set=network.weights=" + path("model"),
                 "--set=training.steps=2");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
+    }
+
+    private String[] briefTraining() {
+        return new String[] {
+            "train",
+            "--data",
+            path("dataset"),
+            "--out",
+            path("trained"),
+            "--set",
+            "training.steps=2",
+            "--set",
+            "training.batch=1"
+        };
     }
 }

@@ -77,38 +77,46 @@ final class MaskDecoder extends Layer {
             tokens.add(token);
             keys.add(token.add(place));
         }
-        NDArray masks = pyramid.masks();
-        Shape size = masks.getShape();
-        NDArray fine = masks.reshape(clips, frames, channels, size.get(2) * size.get(3));
+        Shape size = pyramid.masks().getShape();
         Shape plane = new Shape(clips, frames, 1, size.get(2), size.get(3));
-        NDArray foreground = pyramid.foreground()
-                .map(logits -> Pass.exact(logits).reshape(plane))
-                .orElseGet(() -> pass.manager().zeros(plane));
+        MaskFeatures features = new MaskFeatures(
+                pyramid.masks().reshape(clips, frames, channels, size.get(2) * size.get(3)),
+                pyramid.foreground().map(logits -> Pass.exact(logits).reshape(plane)),
+                new Shape(clips, frames, queries, size.get(2), size.get(3)));
         NDArray value = pass.exact(content).expandDims(0).broadcast(new Shape(clips, queries, channels));
         NDArray asked = pass.exact(places).expandDims(0);
         NetworkOutput output = new NetworkOutput(new NDList(), new NDList());
-        predict(pass, value, fine, foreground, output);
+        predict(pass, value, features, output);
         for (int i = 0; i < layers.size(); i++) {
             int level = i % LEVELS;
             NDArray bias = bias(output.maskLogits().get(i), attended.get(level).getShape(), !published);
             value = layers.get(i).decode(pass, value, asked, keys.get(level), tokens.get(level), bias);
-            predict(pass, value, fine, foreground, output);
+            predict(pass, value, features, output);
         }
         return output;
     }
 
     /** Classes (B, Q, 2) and masks (B, T, Q, h, w) of queries (B, Q, C), both FLOAT32. */
-    private void predict(Pass pass, NDArray value, NDArray fine, NDArray foreground, NetworkOutput output) {
+    private void predict(Pass pass, NDArray value, MaskFeatures features, NetworkOutput output) {
         NDArray normal = norm.apply(pass, value);
         output.classLogits().add(Pass.exact(classes.apply(pass, normal)));
         NDArray code = embedding.get(0).apply(pass, normal);
         for (Dense map : embedding.subList(1, embedding.size())) {
             code = map.apply(pass, Activation.relu(code));
         }
-        Shape shape = foreground.getShape();
-        NDArray products = Pass.exact(code.expandDims(1).matMul(fine));
-        Shape masks = new Shape(shape.get(0), shape.get(1), queries, shape.get(3), shape.get(4));
-        output.maskLogits().add(products.reshape(masks).add(foreground));
+        output.maskLogits().add(features.logits(code));
+    }
+
+    /**
+     * @param pixels (B, T, C, h * w)
+     * @param foreground (B, T, 1, h, w)
+     * @param masks (B, T, Q, h, w)
+     */
+    private record MaskFeatures(NDArray pixels, Optional<NDArray> foreground, Shape masks) {
+        NDArray logits(NDArray codes) {
+            NDArray products = Pass.exact(codes.expandDims(1).matMul(pixels)).reshape(masks);
+            return foreground.map(products::add).orElse(products);
+        }
     }
 
     /**
