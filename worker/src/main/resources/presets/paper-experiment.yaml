@@ -60,6 +60,6 @@ training:
   validationSteps: 0      # ours: no video is held back
   checkpointSteps: 500    # ours
 rounds:
-  count: 1                # paper
+  count: 1                # ours: one training
 prediction:
   minScore: 0.3           # ours; VideoCutLER keeps the 10 best queries of a video
