@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -8,14 +9,17 @@ import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -135,6 +139,14 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
         return flow.byNetwork() || isNeeded(Needs.FLOW)
                 ? flow
                 : new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), COARSE_FLOW_SIDE));
+    }
+
+    /** As {@link Proposer#illustrate}, of a video that this machine has labelled. */
+    public Optional<byte[]> illustrate(VideoInfo video, Networks networks, Storage storage) {
+        VideoKeys keys = VideoWork.of(video.view(), config, networks).keys();
+        return proposers.stream()
+                .flatMap(proposer -> proposer.illustrate(keys, storage).stream())
+                .findFirst();
     }
 
     public Stream<Segmenter> segmenters() {

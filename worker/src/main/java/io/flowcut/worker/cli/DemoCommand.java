@@ -1,15 +1,28 @@
 package io.flowcut.worker.cli;
 
 import com.google.common.collect.ImmutableMap;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.evaluation.TrackEvaluation;
+import io.flowcut.activities.label.Planner;
+import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
+import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +43,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut demo",
+            "  flowcut demo --preset paper-cpu    (shows each stage of the paper)",
             "  flowcut demo --seed 7 --objects 2 --size 640x360 --out out/seven"
         })
 final class DemoCommand extends BaseCommand {
@@ -68,6 +82,9 @@ final class DemoCommand extends BaseCommand {
         folder.write(clip);
         LabelJob job = new LabelJob(List.of(folder.frames().toString()), "demo-" + seed);
         LabelJob.Labelled finished = run(job, loaded, out.toString(), EmbeddedService::new, output);
+        if (loaded.pipeline().features().byNetwork()) {
+            illustrate(Location.of(out), loaded);
+        }
         RunSummary summary = finished.summary();
         String video = summary.videos().iterator().next().videoId();
         TrackEvaluation.Result score = TrackEvaluation.of(
@@ -88,5 +105,25 @@ final class DemoCommand extends BaseCommand {
         });
         reporter(output).track(finished, StorageConfig.DEFAULT);
         return ExitCode.of(summary.state());
+    }
+
+    private void illustrate(Location folder, FlowCutConfig settings) {
+        // No network is run: the keys of the stored results need only their digests.
+        try (ModelRuntime runtime = new ModelRuntime(settings.models().open(), "cpu", 0);
+                Storage storage = new Storage(Job.store(settings.storage(), out.toString()))) {
+            Networks networks = Networks.of(runtime, Architectures.TRAINABLE, storage.files());
+            RunManifest run = RunManifest.beside(storage.files(), folder).orElseThrow();
+            VideoResult video = new Outcomes(storage.artifacts())
+                    .labelled(run.references().get(0))
+                    .iterator()
+                    .next();
+            Planner.of(settings.pipeline(), networks)
+                    .illustrate(video.info(), networks, storage)
+                    .ifPresent(png -> HtmlReport.addStages(out.resolve(OutputNames.REPORT), png));
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
+            note(
+                    "the report does not show the stages, since the features are no longer in storage.scratch; name another --out");
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Settings that belong together: the paper's method with its own models, from the exact one to cheaper ones, and the best labels. A preset
@@ -20,13 +21,9 @@ public enum Preset {
     /** The paper's cuts: RAFT-large with 20 updates and DINO ViT-S/8, both in single precision. */
     PAPER(Map.of("flow.model", "raft-large", "flow.maxSide", 854, "features.model", "dino-vits8", "crf.maxSide", 1280)),
     /** All three stages of the paper, for {@code self-train}. Its file says where each value comes from. */
-    PAPER_EXPERIMENT(Map.of()) {
-        @Override
-        public Map<String, Object> settings() {
-            return ConfigLoader.ofResource("/presets/" + this + ".yaml");
-        }
-    },
-
+    PAPER_EXPERIMENT,
+    /** The same stages with the networks that ship with FlowCut, for a CPU. */
+    PAPER_CPU,
     /** The default method, with instances that SAM 2.1 proposes and tracks. */
     BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));
 
@@ -34,14 +31,19 @@ public enum Preset {
     private static final Map<String, Preset> EARLIER_NAMES =
             Map.of("fast", PAPER_LIGHT, "balanced", PAPER_MEDIUM, "exact", PAPER);
 
-    private final Map<String, Object> settings;
+    private final Supplier<Map<String, Object>> settings;
+
+    /** One whose settings are in a file of its name. */
+    Preset() {
+        settings = () -> ConfigLoader.ofResource("/presets/" + this + ".yaml");
+    }
 
     Preset(Map<String, Object> settings) {
-        this.settings = settings;
+        this.settings = () -> settings;
     }
 
     public Map<String, Object> settings() {
-        return settings;
+        return settings.get();
     }
 
     /** The preset of a name as users type it. */

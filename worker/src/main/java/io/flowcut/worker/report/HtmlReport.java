@@ -31,8 +31,10 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -93,6 +95,16 @@ public record HtmlReport(
             }
         });
         return page;
+    }
+
+    /** Puts an image of the method's stages above the videos of a page that was written. */
+    public static void addStages(Path page, byte[] png) {
+        String viewer = "<section id=\"viewer\"";
+        DiskFiles.FAST.write(Location.of(page), out -> {
+            String section = resource("method.html")
+                    .replace("@@IMAGE@@", Base64.getEncoder().encodeToString(png));
+            out.write(Files.readString(page).replace(viewer, section + viewer).getBytes(StandardCharsets.UTF_8));
+        });
     }
 
     /** Returns some of the frames with their labels. */

@@ -44,6 +44,7 @@ import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
@@ -146,7 +147,9 @@ public class StandardPipeline implements Pipeline {
         if (run.flow().byNetwork()) {
             log(describe(runtime, run.flow().model(), ModelCard.Kind.FLOW));
         }
-        if (run.features().byNetwork()) {
+        if (run.features().model().equals(FeaturesConfig.SHIPPED)) {
+            log("features: the shipped DINOv2 on " + runtime.describe(Engines.ONNX_RUNTIME));
+        } else if (run.features().byNetwork()) {
             log(describe(runtime, run.features().model(), ModelCard.Kind.FEATURES));
         }
         if (run.detector().named()) {

@@ -101,7 +101,10 @@ class CommandLineTest extends CommandTest {
         succeed("config", "--json", "--preset", name);
         assertThat(lastLine()).isEqualTo(settings).contains("raft-large");
         assertUsageError(
-                "allowed: paper-light, paper-medium, paper, paper-experiment, best", "config", "--preset", "quick");
+                "allowed: paper-light, paper-medium, paper, paper-experiment, paper-cpu, best",
+                "config",
+                "--preset",
+                "quick");
     }
 
     @Test

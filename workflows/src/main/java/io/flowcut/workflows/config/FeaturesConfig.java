@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /** Features of the tokens of a frame and of the image of its flow. */
@@ -10,7 +11,7 @@ public record FeaturesConfig(
         @Setting(
                 value = "how instances are found: flowcut = from motion over a whole shot and objectness;"
                         + " motion = from motion alone; or normalised cuts of each frame on the features of"
-                        + " a network, given by its name in the model cache or by its folder",
+                        + " a network: shipped-dinov2, a name in the model cache, or a model's folder",
                 form = Settings.Form.MODEL)
         String model,
 
@@ -19,7 +20,12 @@ public record FeaturesConfig(
                         "size in pixels of the image that features are extracted from: HEIGHTxWIDTH, or fitN for N pixels"
                                 + " on the shorter side; auto = 480x480 for a network that takes any size",
                 form = Settings.Form.FEATURE_SIZE)
-        String size)
+        String size,
+
+        @Setting(
+                "whether cuts by DINOv2 use the features of the flow's colour image, as the paper and other networks do; otherwise they use the motion against the camera, which is better")
+        @Added
+        boolean flowImage)
         implements Strict {
     /** Objects are found by their motion and objectness. */
     public static final String FLOWCUT = "flowcut";
@@ -27,9 +33,16 @@ public record FeaturesConfig(
     /** Objects are found by their motion alone. */
     public static final String MOTION = "motion";
 
+    /** Frames are cut by the features of the DINOv2 that ships with FlowCut. */
+    public static final String SHIPPED = "shipped-dinov2";
+
     private static final String AUTO = "auto";
 
     public static final FeaturesConfig DEFAULT = new FeaturesConfig(FLOWCUT, AUTO);
+
+    public FeaturesConfig(String model, String size) {
+        this(model, size, /* flowImage= */ false);
+    }
 
     /** Whether a network describes tokens. */
     public boolean byNetwork() {
@@ -52,6 +65,6 @@ public record FeaturesConfig(
 
     /** The same under no name of a model, for keys that hold the digest of the model instead. */
     public FeaturesConfig withoutModel() {
-        return new FeaturesConfig("any", size);
+        return new FeaturesConfig("any", size, flowImage);
     }
 }

@@ -91,9 +91,19 @@ public final class ModelRuntime implements AutoCloseable {
             return loader.apply(folder, placement);
         };
 
+        return lease(folder, checked, callsAtOnce);
+    }
+
+    /** A network that ships with the program, in the place of a model of the cache. Each call keeps to one core. */
+    public Model<TensorNetwork> open(ShippedModel model) {
+        return lease(model.folder(), placement -> Graph.load(model, placement), ON_THE_CALLER);
+    }
+
+    private <N extends AutoCloseable> Model<N> lease(
+            ModelFolder folder, Function<Placement, N> loader, int callsAtOnce) {
         SharedModels shared = cached.computeIfAbsent(folder.card().kind(), kind -> new SharedModels(0, UNUSED));
         Supplier<Network<N>> network =
-                () -> create(folder.path().toString(), folder.engine().djlName(), checked, callsAtOnce);
+                () -> create(folder.path().toString(), folder.engine().djlName(), loader, callsAtOnce);
         // The card in the folder has the digest of the weights.
         return new Model<>(folder, shared.lease(folder, network), engines.threads());
     }

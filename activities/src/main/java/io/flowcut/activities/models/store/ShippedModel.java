@@ -30,9 +30,14 @@ public final class ShippedModel {
         return card;
     }
 
+    /** Its description as a model. The path names it in messages, and is not on a disk. */
+    public ModelFolder folder() {
+        return new ModelFolder(Path.of(card.name()), card, ModelFolder.Engine.ONNX_RUNTIME);
+    }
+
     /** What a result that it is used for must say of it. The graph is not read for that. */
     public ModelUse use() {
-        return card.use(card.sha256().orElseThrow(), ModelFolder.Engine.ONNX_RUNTIME);
+        return folder().use();
     }
 
     /** @throws FlowCutException of type MissingModel when the card has another digest, on which the keys of results rest */

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes images through a network that gives a grid of tokens. Not thread-safe. */
+/** Takes images through a network that gives a grid of tokens. Thread-safe. */
 public final class TokenNetwork {
 
     public static final Architecture<TensorNetwork> ARCHITECTURE =
@@ -39,6 +39,7 @@ public final class TokenNetwork {
     private final Model<TensorNetwork> model;
     private final TokenGrid grid;
     private final ImageTensor tensors;
+    private final boolean seesFlow;
     private @Nullable BatchSize batch;
 
     /**
@@ -47,6 +48,8 @@ public final class TokenNetwork {
      */
     public TokenNetwork(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
         this.model = model;
+        seesFlow =
+                config.flowImage() || !(model.card().alike() || config.model().equals(FeaturesConfig.SHIPPED));
         ImageSize only = input.fixedSize().orElse(null);
         int patch = model.card().patch();
         grid = TokenGrid.of(config.sizeIsAuto() && only != null ? only.toString() : config.effectiveSize(), patch);
@@ -62,6 +65,11 @@ public final class TokenNetwork {
     public static TokenNetwork atAnySize(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
         String size = input.fixedSize().map(ImageSize::toString).orElse(config.size());
         return new TokenNetwork(new FeaturesConfig(model.card().name(), size), model, input);
+    }
+
+    /** Whether it is given the image of the flow too. To DINOv2, that says little. */
+    public boolean seesFlow() {
+        return seesFlow;
     }
 
     public TokenGrid grid() {
@@ -121,11 +129,11 @@ public final class TokenNetwork {
 
     /** A frame and, where the network looks at it, the colour wheel of its flow. */
     private int imagesPerFrame() {
-        return model.card().alike() ? 1 : 2;
+        return seesFlow ? 2 : 1;
     }
 
     /** The same for all frames, since those of a video have one size. */
-    private BatchSize batchSize(int width, int height) {
+    private synchronized BatchSize batchSize(int width, int height) {
         if (batch == null) {
             long tokens = grid.tokens(width, height);
             int dimension = model.card().dimension();

@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.api;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
@@ -78,6 +79,15 @@ public interface Proposer {
      */
     default VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
         return video;
+    }
+
+    /**
+     * A PNG image of what its stages have made of the first frames of a video. Empty where single frames do not show how it works.
+     *
+     * @throws io.flowcut.workflows.error.FlowCutException of type LostArtifact when the scratch folder no longer has these
+     */
+    default Optional<byte[]> illustrate(VideoKeys keys, Storage storage) {
+        return Optional.empty();
     }
 
     /** What it stores of a video, as its segmenter takes it. */

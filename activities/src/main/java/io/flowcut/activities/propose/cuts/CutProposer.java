@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
@@ -17,7 +18,9 @@ import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
@@ -90,6 +93,21 @@ public record CutProposer(
         return StepKey.of("ncut", NCUT_VERSION)
                 .input(features(keys, chunk).hex())
                 .config(config.ncut());
+    }
+
+    @Override
+    public Optional<byte[]> illustrate(VideoKeys keys, Storage storage) {
+        FrameRange chunk = keys.chunks().get(0);
+        if (chunk.size() < 2 || !(segmenter instanceof CrfSegmenter)) {
+            return Optional.empty();
+        }
+        try (FrameSource frames = VideoIndex.open(keys.video(), storage);
+                Records flow = Records.open(storage.scratch(), keys.flow(chunk));
+                Records features = Records.open(storage.scratch(), features(keys, chunk));
+                Records cuts = Records.open(storage.artifacts(), key(keys, chunk));
+                Records masks = Records.open(storage.artifacts(), segmenter.key(proposals(keys), chunk))) {
+            return Optional.of(new CutStages(frames, flow, features, cuts, masks).png(config.matching()));
+        }
     }
 
     private StepKey features(VideoKeys keys, FrameRange chunk) {

@@ -57,10 +57,9 @@ public final class FeaturesStep implements FrameStep<FrameContext> {
         return extractor.batch(video.width(), video.height());
     }
 
-    /** The network takes all cores, or the device. */
     @Override
     public boolean sideBySide() {
-        return false;
+        return extractor.sideBySide();
     }
 
     @Override

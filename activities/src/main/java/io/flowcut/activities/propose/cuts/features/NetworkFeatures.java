@@ -10,6 +10,7 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.tokens.Distinction;
 import io.flowcut.activities.models.tokens.TokenNetwork;
 import io.flowcut.activities.propose.foreground.MovingTokens;
@@ -29,7 +30,7 @@ import java.util.Optional;
  *
  * <p>How surely a token moves, which the quality of masks asks for, is measured by {@link ResidualMotion}, or by {@link MovingTokens} for networks to which the image of the flow says little.
  *
- * <p>Not thread-safe; holds the model until {@link #close()}.
+ * <p>Thread-safe; holds the model until {@link #close()}.
  */
 public final class NetworkFeatures implements FeatureExtractor {
     /** To be raised when features change although model and configuration do not. */
@@ -37,13 +38,17 @@ public final class NetworkFeatures implements FeatureExtractor {
 
     private final Model<TensorNetwork> model;
     private final TokenNetwork network;
+    private final boolean shipped;
 
     /**
      * @throws FlowCutException of type MissingModel when there is no such model, of type Config when it does not take
      *     images of {@code features.size}
      */
     public NetworkFeatures(FeaturesConfig config, ModelRuntime models) {
-        model = Architectures.open(models, config.model(), ModelCard.Kind.FEATURES, TensorNetwork.class);
+        shipped = config.model().equals(FeaturesConfig.SHIPPED);
+        model = shipped
+                ? models.open(ShippedModel.OBJECTNESS)
+                : Architectures.open(models, config.model(), ModelCard.Kind.FEATURES, TensorNetwork.class);
         try {
             network = new TokenNetwork(config, model, model.card().input());
         } catch (RuntimeException e) {
@@ -57,7 +62,7 @@ public final class NetworkFeatures implements FeatureExtractor {
         RgbImage first = contexts.get(0).frame();
         int rows = network.grid().rows(first);
         int columns = network.grid().columns(first);
-        boolean drawn = !model.card().alike();
+        boolean drawn = network.seesFlow();
         List<RgbImage> wanted = new ArrayList<>(2 * contexts.size());
         for (FrameContext context : contexts) {
             wanted.add(context.frame());
@@ -79,8 +84,8 @@ public final class NetworkFeatures implements FeatureExtractor {
                 features.add(new FrameFeatures(rows, columns, rgb, flow, motion));
             } else {
                 float[] flow = moves ? Distinction.ofMotion(motion) : new float[0];
-                features.add(
-                        new FrameFeatures(rows, columns, Distinction.ofAppearance(rgb, motion.length), flow, motion));
+                float[] appearance = model.card().alike() ? Distinction.ofAppearance(rgb, motion.length) : rgb;
+                features.add(new FrameFeatures(rows, columns, appearance, flow, motion));
             }
         }
         return features;
@@ -108,9 +113,14 @@ public final class NetworkFeatures implements FeatureExtractor {
         return network.batch(width, height);
     }
 
+    @Override
+    public boolean sideBySide() {
+        return shipped && !model.network().device().isGpu();
+    }
+
     /** Whether it wants to know what moves by more than the flow of a frame. */
     public boolean asksWhatMoves() {
-        return model.card().alike();
+        return !network.seesFlow();
     }
 
     @Override
