@@ -58,7 +58,7 @@
       <version>${twelvemonkeys.version}</version>
     </dependency>
     <dependency>
-      <!-- Apache's Parquet writer, with stand-ins for Hadoop. Tables are written without a codec. -->
+      <!-- Apache's Parquet writer, with stand-ins for Hadoop. Other programs' tables are decompressed without native code. -->
       <groupId>blue.strategic.parquet</groupId>
       <artifactId>parquet-floor</artifactId>
       <version>${parquet.floor.version}</version>
@@ -70,10 +70,6 @@
         <exclusion>
           <groupId>com.github.luben</groupId>
           <artifactId>zstd-jni</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.airlift</groupId>
-          <artifactId>aircompressor</artifactId>
         </exclusion>
         <exclusion>
           <groupId>javax.annotation</groupId>

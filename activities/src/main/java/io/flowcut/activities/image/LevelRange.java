@@ -1,6 +1,10 @@
 package io.flowcut.activities.image;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
@@ -12,7 +16,7 @@ import org.bytedeco.opencv.opencv_core.Size;
  * two or three. Levels are found for a whole video, since frames that are lit one by one flicker.
  *
  * <p>The range lies between two percentiles, unless that loses what stands out from the noise: objects that are too sparse to reach a percentile, or
- * all others beside a speck that is far brighter.
+ * all others beside a speck that is far brighter. A few images with quite another exposure, as under a flash or a closed shutter, do not count.
  */
 public final class LevelRange {
     /** Less than this part of 16 bits is spread: 64 of the 256 levels would be left. */
@@ -31,21 +35,78 @@ public final class LevelRange {
     /** A fitted range reaches at most so many deviations of the noise beyond the bulk of the pixels. */
     private static final double FITTED = 200;
 
-    private Range percentiles = Range.NONE;
-    private Range bulk = Range.NONE;
-    /** Of all that is larger than a broken pixel. */
-    private Range extremes = Range.NONE;
+    /** Part of the images that may have another exposure. One always may. */
+    private static final double MISEXPOSED = 0.15;
 
-    private double noise;
-    private boolean wide;
+    /** Images after which a wide range is no longer blamed on a few of them. */
+    private static final int ENOUGH = 16;
+
+    private final List<Levels> images = new ArrayList<>();
+
+    /** Of all images up to the one that made the range wide. The digest of a folder follows from them. */
+    private Levels all = Levels.NONE;
+
+    private boolean wanted = true;
+
+    /**
+     * The levels of one image or of several.
+     *
+     * @param body of all but a tenth of the pixels at either end, which tells the exposure
+     * @param extremes of all that is larger than a broken pixel
+     */
+    private record Levels(Range body, Range bulk, Range percentiles, Range extremes, double noise, boolean integer) {
+
+        static final Levels NONE = new Levels(Range.NONE, Range.NONE, Range.NONE, Range.NONE, 0, false);
+
+        Levels with(Levels other) {
+            return new Levels(
+                    body.with(other.body),
+                    bulk.with(other.bulk),
+                    percentiles.with(other.percentiles),
+                    extremes.with(other.extremes),
+                    Math.max(noise, other.noise),
+                    other.integer);
+        }
+
+        boolean isWide() {
+            return integer && percentiles.size() >= NARROW;
+        }
+
+        ImageReading byPercentiles(boolean upright) {
+            if (isWide() || percentiles.size() < 0) {
+                return new ImageReading(upright, 0, 0);
+            }
+            double black = percentiles.low();
+            return new ImageReading(
+                    upright, black, Math.max(percentiles.high(), black + 1e-6 * Math.max(1, Math.abs(black))));
+        }
+
+        /** Empty where the percentiles lose nothing. */
+        Optional<Range> fitted() {
+            double range = percentiles.size();
+            boolean clipsObjects = range < ONLY_NOISE * noise && extremes.size() > 3 * range;
+            boolean hidesObjects = range > TOO_COARSE * noise && range > 8 * bulk.size();
+            if (noise == 0 || !(clipsObjects || hidesObjects)) {
+                return Optional.empty();
+            }
+            Range seen = percentiles.with(extremes);
+            return Optional.of(new Range(
+                    Math.max(seen.low(), bulk.low() - FITTED * noise),
+                    Math.min(seen.high(), bulk.high() + FITTED * noise)));
+        }
+    }
 
     private record Range(double low, double high) {
         static final Range NONE = new Range(Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY);
 
-        /** The same with sorted values, but for a part of them at either end. */
-        Range with(float[] values, double outliers) {
+        /** That of sorted values, but for a part of them at either end. */
+        static Range of(float[] values, double outliers) {
             int skipped = (int) (outliers * values.length);
-            return new Range(Math.min(low, values[skipped]), Math.max(high, values[values.length - 1 - skipped]));
+            return new Range(values[skipped], values[values.length - 1 - skipped]);
+        }
+
+        Range with(Range other) {
+            return new Range(Math.min(low, other.low), Math.max(high, other.high));
         }
 
         Range with(float value) {
@@ -59,17 +120,18 @@ public final class LevelRange {
 
     /** Whether more images could change what is known. */
     boolean isWanted() {
-        return !wide;
+        return wanted;
     }
 
     /** Whether the levels that are known so far have to be spread. */
     public boolean isNarrow() {
-        return reading(/* upright= */ false).spreads();
+        return all.fitted().isPresent()
+                || all.byPercentiles(/* upright= */ false).spreads();
     }
 
     /** Adds an image; one of 8 bits says nothing. */
     void add(Mat image) {
-        if (wide || image.depth() == opencv_core.CV_8U) {
+        if (!wanted || image.depth() == opencv_core.CV_8U) {
             return;
         }
         boolean integer = image.depth() == opencv_core.CV_16U;
@@ -82,16 +144,71 @@ public final class LevelRange {
             if (values.length == 0) {
                 return;
             }
-            noise = Math.max(noise, noise(values, some.channels()));
+            double noise = noise(values, some.channels());
             Arrays.sort(values);
-            percentiles = percentiles.with(values, OUTLIERS);
-            bulk = bulk.with(values, SPECKS);
-            wide = integer && percentiles.size() >= NARROW;
             opencv_imgproc.medianBlur(some, some, 3);
+            Range extremes = Range.NONE;
             for (float value : values(some, integer)) {
                 extremes = extremes.with(value);
             }
+            add(new Levels(
+                    Range.of(values, 0.1),
+                    Range.of(values, SPECKS),
+                    Range.of(values, OUTLIERS),
+                    extremes,
+                    noise,
+                    integer));
         }
+    }
+
+    private void add(Levels image) {
+        images.add(image);
+        all = all.isWide() ? all : all.with(image);
+        // The test sorts all images, so it is made only whenever their number has doubled.
+        if (all.isWide() && images.size() >= ENOUGH && Integer.bitCount(images.size()) == 1) {
+            wanted = !usual().stream().reduce(Levels.NONE, Levels::with).isWide();
+        }
+    }
+
+    /** The images whose exposure is near the median. */
+    private List<Levels> usual() {
+        double low = median(image -> image.body().low());
+        double high = median(image -> image.body().high());
+        double margin =
+                2 * median(image -> image.percentiles().with(image.extremes()).size());
+        return images.stream()
+                .filter(image ->
+                        image.body().low() >= low - margin && image.body().high() <= high + margin)
+                .toList();
+    }
+
+    private double median(ToDoubleFunction<Levels> value) {
+        return images.stream()
+                .mapToDouble(value)
+                .sorted()
+                .skip(images.size() / 2)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** The range without a few images of another exposure; empty unless these would take most of the levels from the others. */
+    private Optional<Range> withoutMisexposed() {
+        List<Levels> usual = usual();
+        int others = images.size() - usual.size();
+        if (others == 0 || usual.size() < 2 || others > Math.max(1, MISEXPOSED * images.size())) {
+            return Optional.empty();
+        }
+        Levels levels = usual.stream().reduce(Levels.NONE, Levels::with);
+        return Optional.of(levels.fitted().orElse(levels.percentiles()))
+                .filter(range ->
+                        range.size() > 0 && 4 * range.size() < all.percentiles().size());
+    }
+
+    public Optional<String> warning() {
+        return withoutMisexposed()
+                .map(
+                        any ->
+                                "a few frames are far brighter or darker than the others; the contrast suits the others, so these may get no masks");
     }
 
     /** The least and the greatest number of 16 bits stand for no data: borders, dead pixels, lettering. */
@@ -117,24 +234,10 @@ public final class LevelRange {
     }
 
     public ImageReading reading(boolean upright) {
-        ImageReading plain = byPercentiles(upright);
-        double range = percentiles.size();
-        boolean clipsObjects = range < ONLY_NOISE * noise && extremes.size() > 3 * range;
-        boolean hidesObjects = range > TOO_COARSE * noise && range > 8 * bulk.size();
-        if (noise == 0 || !(clipsObjects || hidesObjects)) {
-            return plain;
-        }
-        double black = Math.max(Math.min(percentiles.low(), extremes.low()), bulk.low() - FITTED * noise);
-        double white = Math.min(Math.max(percentiles.high(), extremes.high()), bulk.high() + FITTED * noise);
-        return new ImageReading(upright, black, white, plain);
-    }
-
-    private ImageReading byPercentiles(boolean upright) {
-        if (wide || percentiles.size() < 0) {
-            return new ImageReading(upright, 0, 0);
-        }
-        double black = percentiles.low();
-        return new ImageReading(
-                upright, black, Math.max(percentiles.high(), black + 1e-6 * Math.max(1, Math.abs(black))));
+        ImageReading plain = all.byPercentiles(upright);
+        return withoutMisexposed()
+                .or(all::fitted)
+                .map(range -> new ImageReading(upright, range.low(), range.high(), plain))
+                .orElse(plain);
     }
 }

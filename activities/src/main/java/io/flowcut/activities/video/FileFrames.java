@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.video.decode.AnimatedWebp;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
@@ -98,7 +99,11 @@ final class FileFrames implements FrameSource {
     }
 
     private VideoDecoder open() {
-        VideoDecoder opened = new VideoDecoder(bytes(), file.toString(), new Codecs(storage.extraCodecs()), THREADS);
+        VideoDecoder opened = new VideoDecoder(
+                AnimatedWebp.decodable(bytes(), file, storage),
+                file.toString(),
+                new Codecs(storage.extraCodecs()),
+                THREADS);
         return index.content() == null ? opened.unmirrored() : opened;
     }
 

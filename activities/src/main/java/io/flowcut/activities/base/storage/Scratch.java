@@ -127,6 +127,14 @@ public final class Scratch implements RecordStore {
         }
     }
 
+    /** The file of a key, which is written unless it is there. It can be opened by its path until it is dropped. */
+    public Path computeIfAbsent(String key, Content content) {
+        if (!has(key)) {
+            write(key, content);
+        }
+        return file(key);
+    }
+
     private Path file(String key) {
         return folder.resolve("files")
                 .resolve(ArtifactStore.requireKey(key).substring(0, 2))

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,9 @@ public final class TextFile {
     /** The line by which Excel is told the separator. */
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=(.)\"?(?=\\R)");
 
+    public static final Charset WESTERN = Charset.forName("windows-1252");
+
+    private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]");
     private static final int LINES_SAMPLED = 50;
     private static final Logger LOG = LoggerFactory.getLogger(TextFile.class);
 
@@ -42,12 +46,14 @@ public final class TextFile {
             return column >= 0 && column < cells.size() ? cells.get(column) : "";
         }
 
-        /** The cells as names of columns: "Video ID" and "video_id" are both "videoid". */
         public List<String> headings() {
-            return cells.stream()
-                    .map(cell -> cell.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]", ""))
-                    .toList();
+            return cells.stream().map(TextFile::heading).toList();
         }
+    }
+
+    /** A cell as the name of a column: "Video ID" and "video_id" are both "videoid". */
+    public static String heading(String cell) {
+        return PUNCTUATION.matcher(cell.toLowerCase(Locale.ROOT)).replaceAll("");
     }
 
     /** UTF-16 where the first bytes of a file say so, and otherwise UTF-8. */
@@ -69,9 +75,30 @@ public final class TextFile {
             CharsetDecoder decoder = charset(content).newDecoder();
             return decoder.decode(ByteBuffer.wrap(content)).toString().replace("\ufeff", "");
         } catch (CharacterCodingException e) {
-            LOG.warn("{}: not UTF-8, so it is read as Windows-1252; save it as UTF-8 if names come out wrong", file);
-            return new String(content, Charset.forName("windows-1252"));
+            warnOfCharset(file);
+            return new String(content, WESTERN);
         }
+    }
+
+    public static void warnOfCharset(String file) {
+        LOG.warn("{}: not UTF-8, so it is read as Windows-1252; save it as UTF-8 if names come out wrong", file);
+    }
+
+    /** Like {@link #rows}. Where quotes do not match, each line is a row, and the faulty ones are read without their quotes, with a warning. */
+    public static List<Row> rowsDespiteQuotes(String file, String text) {
+        try {
+            return rows(file, text);
+        } catch (FlowCutException e) {
+            LOG.warn("{}, so each line is read as one row", e.getMessage());
+        }
+        String separator = String.format(Locale.ROOT, "\\x{%x}", (int) separator(text));
+        String cell = " *+(?:\"(?:[^\"]++|\"\")*+\" *+|(?!\")[^" + separator + "]*+)";
+        Pattern sound = Pattern.compile(cell + "(?:" + separator + cell + ")*+");
+        return rows(
+                file,
+                text.lines()
+                        .map(line -> sound.matcher(line).matches() ? line : line.replace("\"", ""))
+                        .collect(Collectors.joining("\n")));
     }
 
     /**

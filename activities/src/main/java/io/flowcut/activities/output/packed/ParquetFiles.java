@@ -3,6 +3,7 @@ package io.flowcut.activities.output.packed;
 import com.google.common.io.CountingOutputStream;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.SeekableFile;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.apache.parquet.io.PositionOutputStream;
 import org.apache.parquet.io.RecordReader;
 import org.apache.parquet.schema.MessageType;
 
-/** Writes and reads Parquet without Hadoop. Columns have dictionaries, and are not compressed: the codecs need native libraries. */
+/** Writes and reads Parquet without Hadoop. Columns have dictionaries, and are not compressed, so that every release reads them. */
 public final class ParquetFiles {
     /** Bytes of a row group, which is all that a writer or a reader holds in memory. */
     static final int ROW_GROUP = 4 << 20;

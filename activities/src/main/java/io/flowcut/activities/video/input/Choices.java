@@ -47,13 +47,10 @@ final class Choices {
      * Of a video in a manifest.
      *
      * @param where names the line in messages
-     * @param own its member {@code footage}
+     * @param own the settings of its row
      * @param place finds a mask image that the line names
      */
-    VideoSource.Choice of(String where, JsonNode own, Function<String, Location> place) {
-        if (!own.isObject()) {
-            throw FlowCutException.badInput(where, "\"footage\" is not an object such as {\"start\": \"1:30\"}");
-        }
+    VideoSource.Choice of(String where, ObjectNode own, Function<String, Location> place) {
         ObjectNode merged = Json.COMPACT.valueToTree(ofRun);
         // JSON leaves these out while they are 0.
         merged.put("channel", ofRun.channel()).put("slice", ofRun.slice());

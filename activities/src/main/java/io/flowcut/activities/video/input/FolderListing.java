@@ -100,11 +100,18 @@ public record FolderListing(
 
     /** The frames of a folder that is one video: its JPEG and PNG files, or else all other images. */
     public List<String> frames(FileSystem files, Location folder, StepProgress progress) {
-        return pictures.isEmpty() ? byContent(files, folder, progress).pictures() : pictures;
+        if (!pictures.isEmpty()) {
+            return pictures;
+        }
+        // Labels of earlier releases have the first frame of each animation.
+        ByContent found = byContent(files, folder, progress);
+        return Stream.concat(found.pictures().stream(), found.animations().stream())
+                .sorted(new NaturalOrder())
+                .toList();
     }
 
     /** Files that their content says to be images or videos, and those that are neither. */
-    record ByContent(List<String> pictures, List<String> videos, List<String> rest) {}
+    record ByContent(List<String> pictures, List<String> animations, List<String> videos, List<String> rest) {}
 
     /** Looks into the files whose endings do not say what they are. */
     ByContent byContent(FileSystem files, Location folder, StepProgress progress) {
@@ -112,7 +119,7 @@ public record FolderListing(
         Predicate<String> worthALook = name -> InputKind.of(name) == InputKind.OTHER
                 && !PREVIEWS.contains(InputKind.ending(name))
                 && strange.getOrDefault(InputKind.ending(name), 0) < LOOKED_INTO;
-        ByContent found = new ByContent(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        ByContent found = new ByContent(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         StepProgress identified = progress.tally("groups of files identified");
         for (List<String> names : Lists.partition(others, Parallel.REQUESTS)) {
             Map<String, InputKind> kinds = new ConcurrentHashMap<>();
@@ -123,6 +130,7 @@ public record FolderListing(
             for (String name : names) {
                 switch (worthALook.test(name) ? kinds.getOrDefault(name, InputKind.OTHER) : InputKind.OTHER) {
                     case PICTURE -> found.pictures.add(name);
+                    case ANIMATION -> found.animations.add(name);
                     case VIDEO -> found.videos.add(name);
                     default -> {
                         found.rest.add(name);

@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the videos below a folder: the folder itself when it holds frames, else the video files and folders in it, in
+ * Finds the videos below a folder: the folder itself when it holds frames, and the video files and folders in it, in
  * order. Where a folder holds {@code frames/} or {@code JPEGImages/} (as DAVIS and YouTube-VIS do), the folders of masks
  * beside it are left out, and so are outputs of this program. Links that lead back to a folder above are not followed.
  */
@@ -38,6 +39,7 @@ final class FolderScan {
     private static final int LARGE_FOLDER = 5000;
 
     private static final Set<String> FRAME_FOLDERS = Set.of("frames", "jpegimages");
+    private static final Set<String> THUMBNAIL_FOLDERS = Set.of("thumbnails", "thumbs", "thmbnl", "@eadir");
     private static final Set<String> MASK_FOLDERS = Set.of(
             "masks", "mask", "annotations", "annotations_unsupervised", "imagesets", "groundtruth", "gt", "labels");
 
@@ -56,7 +58,7 @@ final class FolderScan {
     private final List<Found> later = new ArrayList<>();
 
     /** @param identity is the same however the folder is reached */
-    private record Listed(String identity, FolderListing listing) {}
+    private record Listed(String identity, FolderListing listing, FolderImages images) {}
 
     FolderScan(FileSystem files, Location input, CountLimit limit, StepProgress progress) {
         this.limit = limit;
@@ -66,7 +68,7 @@ final class FolderScan {
         searched = progress.tally("files and folders searched");
     }
 
-    /** @throws FlowCutException of type BadInput when there is no video in it, or a folder mixes frames with videos */
+    /** @throws FlowCutException of type BadInput when there is no video in it */
     List<Found> scan() {
         list(input).ifPresent(listed -> visit(input, listed));
         if (videos() == 0) {
@@ -110,14 +112,19 @@ final class FolderScan {
             LOG.warn("{}: more than {} folders deep, not searched for videos", folder, MAX_DEPTH);
             return Optional.empty();
         }
-        FolderListing listing = listing(folder);
-        if (!listing.pictures().isEmpty()) {
-            checkNotMixed(folder, listing);
-        }
-        return Optional.of(new Listed(real, listing));
+        return Optional.of(withListing(folder, listing -> {
+            FolderImages images = FolderImages.of(
+                    files, folder, listing, name -> !isMaskFolder(name) && hasVideos(folder.resolve(name)));
+            return new Listed(real, images == FolderImages.FRAMES ? listing.withFirstFrameOnly() : listing, images);
+        }));
     }
 
-    private FolderListing listing(Location folder) {
+    private boolean hasVideos(Location folder) {
+        return withListing(
+                folder, inner -> !inner.pictures().isEmpty() || !inner.videos().isEmpty());
+    }
+
+    private <T> T withListing(Location folder, Function<FolderListing, T> reader) {
         List<FileSystem.Entry> entries = new ArrayList<>();
         try {
             files.list(folder, entry -> {
@@ -126,9 +133,9 @@ final class FolderScan {
                     largeFolder.lock();
                 }
             });
-            return FolderListing.of(files, folder, entries).withFirstFrameOnly();
+            return reader.apply(FolderListing.of(files, folder, entries));
         } finally {
-            if (largeFolder.isHeldByCurrentThread()) {
+            if (entries.size() >= LARGE_FOLDER) {
                 largeFolder.unlock();
             }
         }
@@ -141,10 +148,11 @@ final class FolderScan {
             LOG.warn("{}: taken for masks, and not for frames: {}", folder, FolderListing.some(listing.masks(), NAMED));
         }
         int before = videos();
-        if (!listing.pictures().isEmpty()) {
+        if (listed.images() == FolderImages.FRAMES) {
             found.add(Found.at(folder, nameOf(folder), input));
             warnOfRest(folder, listing.others());
         } else {
+            visitImages(folder, listed);
             visitMany(folder, listing);
             if (videos() == before && above.size() > 1 && !listing.outputs()) {
                 LOG.warn("{}: no frames and no video in this folder", folder);
@@ -155,8 +163,9 @@ final class FolderScan {
 
     private void visitMany(Location folder, FolderListing listing) {
         FolderListing.ByContent others = listing.byContent(files, folder, progress);
-        boolean hasFrames =
-                !others.pictures().isEmpty() || listing.folders().stream().anyMatch(FolderScan::isFrameFolder);
+        boolean hasFrames = !listing.pictures().isEmpty()
+                || !others.pictures().isEmpty()
+                || listing.folders().stream().anyMatch(FolderScan::isFrameFolder);
         List<String> members = new ArrayList<>(listing.videos());
         for (String name : listing.folders()) {
             // The Cell Tracking Challenge has the labels of 01 in 01_GT.
@@ -166,6 +175,11 @@ final class FolderScan {
                 members.add(name);
             }
         }
+        List<String> thumbnails = members.stream()
+                .filter(name -> members.size() > 1 && THUMBNAIL_FOLDERS.contains(name.toLowerCase(Locale.ROOT)))
+                .toList();
+        members.removeAll(thumbnails);
+        warnOfRest(folder, thumbnails);
         members.sort(new NaturalOrder());
 
         int before = videos();
@@ -179,9 +193,12 @@ final class FolderScan {
             }
             searched.finished(0);
         }
-        if (videos() == before && !others.pictures().isEmpty()) {
+        if (videos() == before
+                && listing.pictures().isEmpty()
+                && others.pictures().size() > others.animations().size()) {
             later.add(Found.at(folder, nameOf(folder), input));
         } else {
+            others.animations().forEach(name -> later.add(Found.at(folder.resolve(name), Location.stem(name), input)));
             rest.addAll(others.pictures());
         }
         rest.removeIf(name -> sets.has(folder.resolve(name)));
@@ -219,29 +236,30 @@ final class FolderScan {
         }
     }
 
-    private void checkNotMixed(Location folder, FolderListing listing) {
-        String holds = "holds frames (" + listing.pictures().get(0) + ") and ";
-        if (!listing.videos().isEmpty()) {
-            String videoFiles = "video files (" + listing.videos().get(0) + ")";
-            throw FlowCutException.badInput(folder, holds + videoFiles + "; a folder must hold one or the other");
+    /** Images that are not the folder's only video. */
+    private void visitImages(Location folder, Listed listed) {
+        if (listed.images() == FolderImages.FRAMES_AND_VIDEOS) {
+            LOG.warn("{}: holds numbered images beside videos; the images are labelled as one more video", folder);
+            found.add(Found.at(folder, nameOf(folder), input));
+            return;
         }
-        for (String name : listing.folders()) {
-            if (isMaskFolder(name)) {
-                continue;
+        List<String> rest = new ArrayList<>();
+        for (String name : listed.listing().pictures()) {
+            if (listed.images() == FolderImages.ANIMATIONS && InputKind.isAnimatedPng(files, folder.resolve(name))) {
+                later.add(Found.at(folder.resolve(name), Location.stem(name), input));
+            } else {
+                rest.add(name);
             }
-            FolderListing inner = listing(folder.resolve(name));
-            if (!inner.pictures().isEmpty() || !inner.videos().isEmpty()) {
-                String rule = "a folder must hold one video's frames or several videos";
-                throw FlowCutException.badInput(folder, holds + "a folder with more (" + name + "); " + rule);
-            }
+            searched.finished(0);
         }
+        warnOfRest(folder, rest);
     }
 
     private static boolean isFrameFolder(String name) {
         return FRAME_FOLDERS.contains(name.toLowerCase(Locale.ROOT));
     }
 
-    private static boolean isMaskFolder(String name) {
+    static boolean isMaskFolder(String name) {
         return MASK_FOLDERS.contains(name.toLowerCase(Locale.ROOT));
     }
 }

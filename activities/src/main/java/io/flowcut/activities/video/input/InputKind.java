@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.image.TiffStack;
+import io.flowcut.activities.video.decode.AnimatedWebp;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -22,12 +23,14 @@ import org.bytedeco.javacpp.IntPointer;
 enum InputKind {
     PICTURE(Set.of("jpg", "jpeg", "png")),
     VIDEO(Set.of("mp4", "avi", "mov", "mkv", "webm", "m4v")),
-    MANIFEST(Set.of("jsonl", "json", "manifest")),
+    /** An animated WebP file. */
+    ANIMATION(Set.of()),
+    MANIFEST(Set.of("jsonl", "ndjson", "json", "manifest")),
     OTHER(Set.of());
 
     /** What users are told that was looked for. */
     static final String LOOKED_FOR =
-            "a folder of frames (jpg, png, tif, bmp, webp), a video file (mp4, mov, mkv, mts, a TIFF stack and others), a folder of such folders or files, or a list (txt, csv, tsv, jsonl, json, manifest)";
+            "a folder of frames (jpg, png, tif, bmp, webp), a video file (mp4, mov, mkv, mts, a TIFF stack and others), a folder of such folders or files, or a list (txt, csv, tsv, parquet, jsonl, json, manifest)";
 
     /** Some packets of a camera's stream, or the headers of a raw one. */
     private static final int HEAD = 1 << 16;
@@ -57,16 +60,26 @@ enum InputKind {
     /** The kind of a file: by its ending, else by its content; OTHER when it is neither image nor video nor manifest. */
     static InputKind of(FileSystem files, Location file) {
         InputKind kind = of(file.name());
-        return kind == OTHER ? ofContent(files, file) : kind;
+        return kind == OTHER ? ofContent(files, file) : isAnimatedPng(files, file) ? VIDEO : kind;
     }
 
-    /** PICTURE, VIDEO or OTHER, whatever the file's name is. */
-    static InputKind ofContent(FileSystem files, Location file) {
-        byte[] head;
+    static boolean isAnimatedPng(FileSystem files, Location file) {
+        return ending(file.name()).equals("png") && format(head(files, file)).equals("apng");
+    }
+
+    private static byte[] head(FileSystem files, Location file) {
         try (InputStream in = files.open(file).orElseGet(InputStream::nullInputStream)) {
-            head = in.readNBytes(HEAD);
+            return in.readNBytes(HEAD);
         } catch (IOException e) {
             throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** Any kind but MANIFEST. */
+    static InputKind ofContent(FileSystem files, Location file) {
+        byte[] head = head(files, file);
+        if (AnimatedWebp.isNamedLikeOne(file) && AnimatedWebp.begins(head)) {
+            return ANIMATION;
         }
         if (Tiff.begins(head)) {
             var entry = files.stat(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));

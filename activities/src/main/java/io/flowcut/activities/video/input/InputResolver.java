@@ -9,6 +9,7 @@ import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
@@ -17,12 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the videos that inputs name. An input is a folder of jpg/jpeg/png frames, a video file, a folder of such folders
- * and files, or a JSON-lines manifest. Ids come from the manifest, or from {@link VideoIds}.
+ * and files, or a list. Ids come from the list, or from {@link VideoIds}.
  */
 public final class InputResolver {
+    private static final Logger LOG = LoggerFactory.getLogger(InputResolver.class);
+
     private final Storage storage;
     private final FootageConfig footage;
     private final CountLimit limit;
@@ -73,40 +78,53 @@ public final class InputResolver {
     }
 
     private List<Found> find(List<String> inputs, Choices choices, StepProgress progress) {
-        ManifestReader manifests = new ManifestReader(storage, choices);
+        ListedIds ids = new ListedIds();
         StackSets sets = new StackSets(storage.files());
         StepProgress counted = progress.counting("videos found", 0);
         List<Found> found = new ArrayList<>();
+        List<FlowCutException> unusable = new ArrayList<>();
         for (String input : inputs) {
             Consumer<Found> sink = video -> {
                 found.add(video);
                 limit.check(input, found.size());
                 counted.finished(found.size());
             };
-            resolveOne(input, manifests, sets, sink, progress);
+            String shown = Redaction.of(input.isBlank() ? "input" : input);
+            Location place = Location.of(input, shown);
+            FileSystem.Entry entry = storage.files()
+                    .stat(place)
+                    .orElseThrow(() -> FlowCutException.badInput(
+                            shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
+            if (entry.folder()) {
+                new FolderScan(storage.files(), place, limit, progress).scan().forEach(sink);
+                continue;
+            }
+            int before = found.size();
+            // A shell's pattern names all files of a set, and whatever lies beside the videos.
+            try {
+                if (sets.isNew(place)) {
+                    resolveFile(shown, entry, new ManifestReader(storage, choices, ids, place, sink), sink);
+                }
+            } catch (FlowCutException e) {
+                if (e.type() != ErrorType.BAD_INPUT || found.size() > before) {
+                    throw e;
+                }
+                unusable.add(e);
+            }
         }
+        if (found.isEmpty() && !unusable.isEmpty()) {
+            throw unusable.get(0);
+        }
+        unusable.forEach(fault -> LOG.warn("not labelled: {}", fault.getMessage()));
+        ids.warnOfChanges();
         return found;
     }
 
-    private void resolveOne(
-            String input, ManifestReader manifests, StackSets sets, Consumer<Found> sink, StepProgress progress) {
-        String shown = Redaction.of(input.isBlank() ? "input" : input);
-        Location place = Location.of(input, shown);
-        FileSystem.Entry entry = storage.files()
-                .stat(place)
-                .orElseThrow(() ->
-                        FlowCutException.badInput(shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
-        if (entry.folder()) {
-            new FolderScan(storage.files(), place, limit, progress).scan().forEach(sink);
-            return;
-        }
-        // A shell's pattern names all files of a set.
-        if (!sets.isNew(place)) {
-            return;
-        }
+    private void resolveFile(String shown, FileSystem.Entry entry, ManifestReader list, Consumer<Found> sink) {
+        Location place = entry.location();
         switch (ManifestReader.isPlainList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
-            case VIDEO -> sink.accept(Found.at(place, Location.stem(place.name()), place));
-            case MANIFEST -> manifests.read(place, sink);
+            case VIDEO, ANIMATION -> sink.accept(Found.at(place, Location.stem(place.name()), place));
+            case MANIFEST -> list.read();
             case PICTURE -> {
                 int channels = Tiff.ask(storage.files(), entry, tiff -> Optional.of(TiffStack.channelsOfImage(tiff)))
                         .orElse(1);

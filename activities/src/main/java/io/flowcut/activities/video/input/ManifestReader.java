@@ -1,11 +1,8 @@
 package io.flowcut.activities.video.input;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
@@ -16,11 +13,8 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.BufferedInputStream;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,210 +25,184 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads a list of videos, one a line: a path or URI, or JSON, {@code {"video_id": "a", "uri": "a/frames", "frames":
- * ["0.jpg"], "footage": {"start": "1:30"}, "prompts": "a.txt"}}, the last three members optional. Empty lines and plain ones that start with # say nothing. What is relative counts
- * from the list's folder and must stay in it. Whether the videos exist is for the probe to find out, so that one missing
- * video does not stop the others. A list from a spreadsheet is a {@link VideoTable}.
+ * Reads one list of videos: lines of paths or of JSON, a spreadsheet's table, or Parquet. All become {@link ListRow}s, and so follow the same rules. A faulty row is left
+ * out with a warning. Whether a video file exists is for the probe to find out.
  */
 final class ManifestReader {
-    private static final Pattern PLAIN_LIST = Pattern.compile("(?i).*\\.(txt|lst|list|csv|tsv|tab)");
-    private static final Pattern TABLE = Pattern.compile("(?i).*\\.(csv|tsv|tab)");
 
-    /** How a spreadsheet begins a file that it saves as text: with a quote, or with a tab between two cells. */
-    private static final Pattern CELLS = Pattern.compile("\ufeff?(\"|[^\\s#{\ufeff][^\\t\\r\\n]*\\t+\\S)");
+    private static final Logger LOG = LoggerFactory.getLogger(ManifestReader.class);
+
+    private static final Set<String> TEXTS = Set.of("txt", "lst", "list");
+    private static final Set<String> TABLES = Set.of("csv", "tsv", "tab");
+    private static final String PARQUET = "parquet";
+
+    /** How a spreadsheet begins a file that it saves as text: with a tab between two cells, or with a heading and a separator. */
+    private static final Pattern CELLS = Pattern.compile(
+            "\ufeff?([^\\s#{\ufeff][^\\t\\r\\n]*\\t+\\S|\"[^\"\\r\\n]*\"[,;|]|(?i:\"?(path|file_?name|video_?id|ur[il])\"?[,;]))");
 
     private static final int START_BYTES = 4096;
-    private static final String NO_OBJECT = "not a JSON object with video_id and uri on one line";
+
+    /** Rows by which the column of the videos is chosen. */
+    private static final int SAMPLED = 20;
+
+    /** Faulty rows that are named. */
+    private static final int NAMED = 100;
 
     private final Storage storage;
     private final Choices choices;
-    private final Set<String> chosenIds = new HashSet<>();
-    private final ObjectMapper json = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private final ListedIds ids;
+    private final Location list;
+    private final ListPaths paths;
+    private final Consumer<Found> sink;
+    private final List<ListRow> sample = new ArrayList<>();
+    private final List<FlowCutException> namedFaults = new ArrayList<>();
+    private @Nullable ListColumns columns;
+    private int faults;
+    private int videos;
 
-    ManifestReader(Storage storage, Choices choices) {
-        this.choices = choices;
+    /** @param sink is given the videos as the rows are read; a list of frames goes to the store first */
+    ManifestReader(Storage storage, Choices choices, ListedIds ids, Location list, Consumer<Found> sink) {
         this.storage = storage;
+        this.choices = choices;
+        this.ids = ids;
+        this.list = list;
+        this.sink = sink;
+        paths = new ListPaths(storage.files(), list);
     }
 
     /** Whether a file is called as people call lists of paths. */
     static boolean isPlainList(Location file) {
-        return PLAIN_LIST.matcher(file.name()).matches();
+        String ending = InputKind.ending(file.name());
+        return file.name().contains(".")
+                && (TEXTS.contains(ending) || TABLES.contains(ending) || ending.equals(PARQUET));
     }
 
-    /**
-     * Hands the videos to {@code sink} as the lines are read; a frame list goes to the store first.
-     *
-     * @throws FlowCutException of type BadInput that names the manifest and the line
-     */
-    void read(Location manifest, Consumer<Found> sink) {
+    /** @throws FlowCutException of type BadInput when no row gives a video; it names the first faulty one */
+    void read() {
+        if (InputKind.ending(list.name()).equals(PARQUET)) {
+            ParquetTable.read(storage.files(), list, this::add);
+        } else {
+            readText();
+        }
+        ListColumns chosen = columns();
+        if (videos == 0) {
+            throw faults > 0
+                    ? namedFaults.get(0)
+                    : FlowCutException.badInput(list, "the manifest has no lines with videos");
+        }
+        List<String> unused = sample.stream().flatMap(chosen::unused).distinct().toList();
+        if (!unused.isEmpty()) {
+            String hint = "columns count under the headings video_id, start, end, fps, region, ignore and prompts";
+            LOG.warn("{}: not used: {}; {}", list, FolderListing.some(unused, SAMPLED), hint);
+        }
+        namedFaults.forEach(fault -> LOG.warn("not labelled: {}", fault.getMessage()));
+        if (faults > NAMED) {
+            LOG.warn("not labelled: {} more faulty rows of {}", faults - NAMED, list);
+        }
+    }
+
+    private void readText() {
         InputStream opened =
-                storage.files().open(manifest).orElseThrow(() -> FlowCutException.badInput(manifest, "no such file"));
+                storage.files().open(list).orElseThrow(() -> FlowCutException.badInput(list, "no such file"));
         try (InputStream in = new BufferedInputStream(opened)) {
             in.mark(START_BYTES);
             byte[] start = in.readNBytes(START_BYTES);
             in.reset();
             Charset charset = TextFile.charset(start);
-            boolean any = isTable(manifest, new String(start, charset))
-                    ? readTable(manifest, in.readAllBytes(), sink)
-                    // This decoder reports what is not Unicode; that of a reader by charset would replace it.
-                    : readLines(manifest, new BufferedReader(new InputStreamReader(in, charset.newDecoder())), sink);
-            if (!any) {
-                throw FlowCutException.badInput(manifest, "the manifest has no lines with videos");
+            String ending = InputKind.ending(list.name());
+            if (TABLES.contains(ending)
+                    || (TEXTS.contains(ending)
+                            && CELLS.matcher(new String(start, charset)).lookingAt())) {
+                VideoTable.read(paths, in.readAllBytes(), this::add);
+            } else {
+                new ListLines(list, this::add, this::leaveOut).read(in, charset);
             }
-        } catch (CharacterCodingException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, manifest + ": the manifest is not UTF-8 text", e);
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, manifest + ": the manifest cannot be read", e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, list + ": the manifest cannot be read", e);
         }
     }
 
-    private static boolean isTable(Location list, String start) {
-        return TABLE.matcher(list.name()).matches()
-                || (isPlainList(list) && CELLS.matcher(start).lookingAt());
-    }
-
-    private boolean readLines(Location manifest, BufferedReader reader, Consumer<Found> sink) throws IOException {
-        boolean any = false;
-        int number = 0;
-        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-            number++;
-            String text = number == 1 && line.startsWith("\ufeff") ? line.substring(1) : line;
-            if (!text.isBlank() && !text.startsWith("#")) {
-                any = true;
-                String where = manifest + " line " + number;
-                boolean isJson = "{[\"".indexOf(text.strip().charAt(0)) >= 0;
-                sink.accept(isJson ? parse(where, manifest, text) : plain(where, manifest, text.strip()));
-            }
+    private void add(ListRow row) {
+        if (sample.size() < SAMPLED) {
+            sample.add(row);
+        } else {
+            take(row, columns());
         }
-        return any;
     }
 
-    private boolean readTable(Location table, byte[] content, Consumer<Found> sink) {
-        String file = table.toString();
-        List<TextFile.Row> rows = TextFile.rows(file, TextFile.text(file, content));
-        List<VideoTable.Entry> entries = new VideoTable(file, rows, cell -> exists(table, cell)).entries();
-        for (VideoTable.Entry row : entries) {
-            String where = row.where();
-            Found video = plain(where, table, row.uri());
-            String name = row.id().map(id -> chosen(where, id)).orElse(video.name());
-            var choice =
-                    Optional.of(row.footage()).filter(own -> !own.isEmpty()).map(own -> choice(where, table, own));
-            Optional<String> prompts = row.prompts().map(path -> uri(where, table, path));
-            sink.accept(new Found(
-                    name, video.uri(), video.depth(), row.id().isPresent(), Optional.empty(), choice, prompts));
+    /** The first call chooses them, and takes the rows that have waited for that. */
+    private ListColumns columns() {
+        if (columns == null) {
+            ListColumns chosen = new ListColumns(sample, paths);
+            sample.forEach(row -> take(row, chosen));
+            columns = chosen;
         }
-        return !entries.isEmpty();
+        return columns;
     }
 
-    /** Whether any text, such as a cell of a table, names a file or folder. */
-    private boolean exists(Location manifest, String text) {
+    private void take(ListRow row, ListColumns chosen) {
+        Found video;
         try {
-            return storage.files().stat(Location.of(uri("", manifest, text))).isPresent();
+            String heading = chosen.video(row).orElseThrow(() -> ListColumns.missing(row.where()));
+            String cell = row.text(heading).orElseThrow(() -> FlowCutException.badInput(row.where(), "names no video"));
+            video = video(row, paths.withoutLabels(cell));
         } catch (FlowCutException e) {
-            // A long note is too long for the name of a file.
-            if (e.type() == ErrorType.BAD_INPUT || manifest.path().isPresent()) {
-                return false;
-            }
-            throw e;
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            String cause = String.valueOf(e.getMessage());
+            leaveOut(cause.startsWith(row.where()) ? e : FlowCutException.badInput(row.where(), cause));
+            return;
+        }
+        videos++;
+        ids.admit(video).ifPresent(sink);
+    }
+
+    private void leaveOut(FlowCutException fault) {
+        if (faults++ < NAMED) {
+            namedFaults.add(fault);
         }
     }
 
-    /** A video that is called by its file or folder. */
-    private Found plain(String where, Location manifest, String line) {
-        String uri = uri(where, manifest, line);
+    private Found video(ListRow row, String path) {
+        String where = row.where();
+        String uri = paths.uri(where, path);
         Location place = Location.of(uri);
-        boolean folder = place.path().filter(Files::isDirectory).isPresent();
-        if (InputKind.of(place.name()) != InputKind.VIDEO
+        Optional<String> id = row.text(ListRow.ID);
+        if (id.isEmpty()
+                && InputKind.of(place.name()) != InputKind.VIDEO
                 && place.path().filter(Files::notExists).isPresent()) {
-            String expected = "expected a video, or a JSON object with video_id and uri";
+            String expected = "expected a video, or a JSON object that names one";
             throw FlowCutException.badInput(
-                    where,
-                    "\"" + shown(Redaction.of(line)) + "\" is of unknown kind, and no such file is there; " + expected);
+                    where, ListPaths.quoted(path) + " is of unknown kind, and no such file is there; " + expected);
         }
-        String name = folder ? FolderScan.nameOf(place) : Location.stem(place.name());
-        return Found.at(place, name, manifest.parent());
+        String name = id.orElseGet(() -> place.path().filter(Files::isDirectory).isPresent()
+                ? FolderScan.nameOf(place)
+                : Location.stem(place.name()));
+        return new Found(
+                name,
+                uri,
+                Found.at(place, name, list.parent()).depth(),
+                id.isPresent(),
+                // Other programs put the number of frames under this heading.
+                row.value(ListRow.FRAMES).filter(JsonNode::isArray).map(names -> frames(where, names, place)),
+                choice(row, path),
+                row.text(ListRow.PROMPTS).map(labels -> paths.uri(where, labels)));
     }
 
-    private Found parse(String where, Location manifest, String line) {
-        JsonNode node = tree(where, line);
-        String id = chosen(where, text(where, node, "video_id"));
-        String uri = uri(where, manifest, text(where, node, "uri"));
-        var choice = member(node, "footage").map(own -> choice(where, manifest, own));
-        var frames = member(node, "frames").map(list -> frames(where, list, Location.of(uri)));
-        var prompts = member(node, "prompts").map(any -> uri(where, manifest, text(where, node, "prompts")));
-        return new Found(id, uri, 1, /* chosen= */ true, frames, choice, prompts);
-    }
-
-    private static Optional<JsonNode> member(JsonNode node, String name) {
-        return Optional.ofNullable(node.get(name)).filter(value -> !value.isNull());
-    }
-
-    private VideoSource.Choice choice(String where, Location manifest, JsonNode footage) {
-        return choices.of(where, footage, mask -> Location.of(uri(where, manifest, mask)));
-    }
-
-    private String chosen(String where, String id) {
-        if (!VideoIds.VALID.matcher(id).matches() || id.length() > VideoIds.MAX_LENGTH) {
-            throw FlowCutException.badInput(
-                    where,
-                    "video_id \"" + shown(id) + "\" must be at most " + VideoIds.MAX_LENGTH
-                            + " letters, digits, dots, dashes and underscores, and start with a letter or digit");
-        }
-        if (!chosenIds.add(id)) {
-            throw FlowCutException.badInput(where, "video_id \"" + id + "\" is used twice");
-        }
-        return id;
-    }
-
-    private JsonNode tree(String where, String line) {
-        try {
-            JsonNode node = json.readTree(line);
-            if (node.isObject()) {
-                return node;
-            }
-            throw FlowCutException.badInput(where, NO_OBJECT);
-        } catch (JsonProcessingException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, where + ": " + NO_OBJECT, e);
-        }
-    }
-
-    private static String text(String where, JsonNode node, String member) {
-        JsonNode value = node.path(member);
-        if (!value.isTextual() || value.textValue().isBlank()) {
-            throw FlowCutException.badInput(where, "\"" + member + "\" is missing or no text");
-        }
-        return value.textValue();
-    }
-
-    /** Backslashes separate folders, as on Windows, unless a file has them in its name. */
-    private String uri(String where, Location manifest, String written) {
-        String slashed = written.replace('\\', '/');
-        boolean windows = !slashed.equals(written)
-                && exists(manifest, slashed)
-                && storage.files()
-                        .stat(Location.of(literal(where, manifest, written)))
-                        .isEmpty();
-        return literal(where, manifest, windows ? slashed : written);
-    }
-
-    private String literal(String where, Location manifest, String uri) {
-        String shown = shown(Redaction.of(uri));
-        String named = where + ", uri \"" + shown + "\"";
-        Location place = Location.of(uri, named);
-        if (place.path().isEmpty() || place.path().get().isAbsolute()) {
-            return place.uri();
-        }
-        return manifest.parent()
-                .below(uri)
-                .map(found -> Location.of(found.toString(), named).uri())
-                .orElseThrow(() ->
-                        FlowCutException.badInput(where, "uri \"" + shown + "\" leads out of the manifest's folder"));
+    private Optional<VideoSource.Choice> choice(ListRow row, String path) {
+        ObjectNode footage = ListColumns.footage(row, path);
+        row.value(ListRow.FOOTAGE).filter(JsonNode::isObject).ifPresent(own -> footage.setAll((ObjectNode) own));
+        return footage.isEmpty()
+                ? Optional.empty()
+                : Optional.of(choices.of(row.where(), footage, mask -> Location.of(paths.uri(row.where(), mask))));
     }
 
     private ArtifactRef frames(String where, JsonNode frames, Location folder) {
-        if (!frames.isArray() || frames.isEmpty()) {
+        if (frames.isEmpty()) {
             throw FlowCutException.badInput(where, "\"frames\" is not a list of file names");
         }
         List<String> names = new ArrayList<>(frames.size());
@@ -243,10 +211,10 @@ final class ManifestReader {
             String name = frame.isTextual() ? frame.textValue() : "";
             if (!isFileName(name)) {
                 String rule = " is not a plain file name, without folders and \"..\"";
-                throw FlowCutException.badInput(where, "frame " + shown(frame.toString()) + rule);
+                throw FlowCutException.badInput(where, "frame " + ListPaths.quoted(frame.asText()) + rule);
             }
             if (!seen.add(name)) {
-                throw FlowCutException.badInput(where, "frame \"" + shown(name) + "\" is listed twice");
+                throw FlowCutException.badInput(where, "frame " + ListPaths.quoted(name) + " is listed twice");
             }
             Optional<Path> onDisk = folder.path().map(path -> SpelledPath.onDisk(path.resolve(name)));
             names.add(onDisk.map(file -> file.getFileName().toString()).orElse(name));
@@ -258,10 +226,5 @@ final class ManifestReader {
     private static boolean isFileName(String name) {
         boolean plain = name.chars().noneMatch(c -> c == '/' || c == '\\' || Character.isISOControl(c));
         return plain && !name.isBlank() && !name.equals(".") && !name.equals("..");
-    }
-
-    private static String shown(String text) {
-        String printable = text.replaceAll("\\p{Cntrl}", "?");
-        return printable.length() > 80 ? printable.substring(0, 80) + "..." : printable;
     }
 }

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.activities.video.decode.AnimatedWebp;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
@@ -122,7 +123,8 @@ public record FileProbe(
     }
 
     Supplier<VideoDecoder> decoders(VideoBytes bytes, int threads) {
-        return () -> new VideoDecoder(bytes, entry.location().toString(), new Codecs(storage.extraCodecs()), threads);
+        return () -> new VideoDecoder(
+                decodable(bytes), entry.location().toString(), new Codecs(storage.extraCodecs()), threads);
     }
 
     /** The frames by their packets, if these tell them and are more than so many. */
@@ -195,8 +197,12 @@ public record FileProbe(
         }
     }
 
+    private VideoBytes decodable(VideoBytes bytes) {
+        return AnimatedWebp.decodable(bytes, entry.location(), storage);
+    }
+
     private VideoContainer container(VideoBytes bytes) {
-        return new VideoContainer(bytes, entry.location().toString(), new Codecs(storage.extraCodecs()));
+        return new VideoContainer(decodable(bytes), entry.location().toString(), new Codecs(storage.extraCodecs()));
     }
 
     /** Computes and stores the digest, unless it is stored. Empty for a small file, where that would cost more requests than it saves. */

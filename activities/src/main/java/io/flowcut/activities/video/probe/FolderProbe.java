@@ -113,6 +113,11 @@ final class FolderProbe {
         FrameTimes times = stated.times(kept);
         warnings.addAll(stated.warnings());
         times.warning().ifPresent(warnings::add);
+        levels.warning().ifPresent(warning -> {
+            warnings.add(warning);
+            // It has seen the frames at another contrast.
+            survey = Optional.empty();
+        });
         VideoIndex.Folder index = new VideoIndex.Folder(
                 frames,
                 levels.reading(upright),

@@ -46,16 +46,17 @@ final class IdleFinder {
 
         Blocks(SmallImage image) {
             this.image = image;
-            rows = new int[image.height() / BLOCK][];
+            rows = new int[SmallImage.blocks(image.height(), BLOCK)][];
         }
 
         int[] row(int row) {
             int[] sums = rows[row];
             if (sums == null) {
                 int width = image.width();
-                sums = new int[width / BLOCK];
+                sums = new int[SmallImage.blocks(width, BLOCK)];
                 for (int column = 0; column < sums.length; column++) {
-                    int corner = BLOCK * (row * width + column);
+                    int corner = SmallImage.start(row, image.height(), BLOCK) * width
+                            + SmallImage.start(column, width, BLOCK);
                     long upper = PackedLevels.fourByTwo(image.levels(), corner, width);
                     long lower = PackedLevels.fourByTwo(image.levels(), corner + 2 * width, width);
                     sums[column] = PackedLevels.sum(upper) + PackedLevels.sum(lower);

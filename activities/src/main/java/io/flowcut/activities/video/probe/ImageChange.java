@@ -63,8 +63,8 @@ record ImageChange(double moved, double mean) {
             this.after = after.levels();
             width = before.width();
             height = before.height();
-            columns = width / CELL;
-            rows = height / CELL;
+            columns = SmallImage.blocks(width, CELL);
+            rows = SmallImage.blocks(height, CELL);
             bounds = new int[columns * rows];
             products = new Products[bounds.length];
             for (int row = 0; row < rows; row++) {
@@ -72,21 +72,18 @@ record ImageChange(double moved, double mean) {
             }
         }
 
-        /** Pixels at the border of the image have no gradient, and do not count. */
         private void sumRow(int row) {
-            int top = Math.max(1, CELL * row);
-            int bottom = Math.min(height - 1, CELL * (row + 1));
+            int top = SmallImage.start(row, height, CELL);
+            int bottom = top + CELL;
             for (int column = firstChange(top, bottom) / CELL; column < columns; column++) {
-                long inside = (column == 0 ? -1L << Byte.SIZE : -1L)
-                        & (CELL * (column + 1) == width ? -1L >>> Byte.SIZE : -1L);
                 int sum = 0;
                 long bits = 0;
-                for (int i = top * width + CELL * column; i < bottom * width; i += width) {
+                for (int i = top * width + SmallImage.start(column, width, CELL); i < bottom * width; i += width) {
                     long first = PackedLevels.eight(before, i);
                     long second = PackedLevels.eight(after, i);
                     // Compression repeats most pixels of a fixed camera exactly.
                     if (first != second) {
-                        long line = inside & PackedLevels.differences(first, second);
+                        long line = PackedLevels.differences(first, second);
                         sum += PackedLevels.sum(line);
                         bits |= line;
                     }
@@ -106,8 +103,16 @@ record ImageChange(double moved, double mean) {
             return first;
         }
 
+        /** Without the outermost pixels, as the limits for noise were chosen. */
         double mean() {
-            return (double) difference / (rows * CELL * columns * CELL);
+            int border = 0;
+            for (int x = 0; x < width; x++) {
+                border += Math.abs(change(x)) + Math.abs(change((height - 1) * width + x));
+            }
+            for (int line = width; line < (height - 1) * width; line += width) {
+                border += Math.abs(change(line)) + Math.abs(change(line + width - 1));
+            }
+            return (double) (difference - border) / (rows * CELL * columns * CELL);
         }
 
         /** A window is known by its upper left cell. */
@@ -154,7 +159,8 @@ record ImageChange(double moved, double mean) {
         private Products products(int cell) {
             Products known = products[cell];
             if (known == null) {
-                known = sumProducts(cell % columns * CELL, cell / columns * CELL);
+                known = sumProducts(
+                        SmallImage.start(cell % columns, width, CELL), SmallImage.start(cell / columns, height, CELL));
                 products[cell] = known;
             }
             return known;
@@ -167,12 +173,12 @@ record ImageChange(double moved, double mean) {
             int xd = 0;
             int yd = 0;
             int dd = 0;
-            for (int y = Math.max(1, top); y < Math.min(height - 1, top + CELL); y++) {
-                int end = y * width + Math.min(width - 1, left + CELL);
-                for (int i = y * width + Math.max(1, left); i < end; i++) {
-                    int across = both(i + 1) - both(i - 1);
-                    int down = both(i + width) - both(i - width);
-                    int change = (after[i] & 0xff) - (before[i] & 0xff);
+            for (int y = top; y < top + CELL; y++) {
+                for (int x = left; x < left + CELL; x++) {
+                    int i = y * width + x;
+                    int across = x == 0 || x == width - 1 ? 0 : both(i + 1) - both(i - 1);
+                    int down = y == 0 || y == height - 1 ? 0 : both(i + width) - both(i - width);
+                    int change = change(i);
                     xx += across * across;
                     xy += across * down;
                     yy += down * down;
@@ -182,6 +188,10 @@ record ImageChange(double moved, double mean) {
                 }
             }
             return new Products(xx, xy, yy, xd, yd, dd);
+        }
+
+        private int change(int pixel) {
+            return (after[pixel] & 0xff) - (before[pixel] & 0xff);
         }
 
         private int both(int pixel) {

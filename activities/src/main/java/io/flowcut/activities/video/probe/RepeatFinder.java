@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepeatFinder {
     /** To be raised, with that of {@link ProbeCache}, when other frames are found. */
-    static final int VERSION = 2;
+    static final int VERSION = 3;
     /** How much more a distinct frame changes than repeats do. Of what moves steadily, the next frame has changed twice as much. */
     private static final double CONTRAST = 3;
     /** Changes, in levels, that rounding makes. */

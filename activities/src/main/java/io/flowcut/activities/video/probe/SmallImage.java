@@ -30,6 +30,16 @@ record SmallImage(int width, int height, byte[] levels) {
         return new FrameSize(Math.max(2, width / factor / 2 * 2), Math.max(2, height / factor / 2 * 2));
     }
 
+    /** How many blocks cover a side. Objects enter and leave at the border, so no pixel is left over there. */
+    static int blocks(int side, int block) {
+        return side < block ? 0 : (side + block - 1) / block;
+    }
+
+    /** Where one of these begins. The last one may overlap its neighbour. */
+    static int start(int index, int side, int block) {
+        return Math.min(index * block, side - block);
+    }
+
     /** Its light part, upright. */
     Grey grey(Orientation orientation) {
         FrameSize stored = new FrameSize(width, height * 2 / 3);

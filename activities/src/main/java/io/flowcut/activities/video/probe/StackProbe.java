@@ -116,6 +116,7 @@ final class StackProbe {
             stack.guess().ifPresent(warnings::add);
             warnings.addAll(calibration.warnings());
             times.warning().ifPresent(warnings::add);
+            levels.warning().ifPresent(warnings::add);
             String digest = decodes ? digest(stack, inOrder, channel, slice) : "";
             return new VideoProber.Result(
                     digest, stack.size(), index, warnings, Optional.empty(), Optional.empty(), calibration.pixelSize());

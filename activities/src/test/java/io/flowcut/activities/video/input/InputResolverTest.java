@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,45 @@ class InputResolverTest {
     }
 
     @Test
+    void imagesBesideVideosAreFramesOnlyIfTheyAreASequenceOfTheirOwn() throws IOException {
+        frames(
+                "set/cover.jpg",
+                "set/a/one.mp4",
+                "set/a/one.jpg",
+                "set/a/folder.png",
+                "set/b/preview.mp4",
+                "set/c/IMG_9.mov");
+        for (int i = 0; i < 6; i++) {
+            frames("set/b/" + i + ".jpg", "set/c/IMG_" + i + ".jpg", "set/thumbnails/" + i + ".jpg");
+        }
+
+        assertThat(ids("set")).containsExactly("one", "b", "preview", "IMG_9");
+    }
+
+    @Test
+    void whatAShellsPatternNamesBesideTheVideosIsLeftOut() throws IOException {
+        String[] names = {"a.jpg", "a.mp4", "a.srt", "a.txt", "a.json"};
+        frames(names);
+        List<String> inputs = Stream.of(names).map(this::uri).toList();
+
+        assertThat(resolver.resolve(inputs, new KnownVideos(), done -> {}))
+                .map(VideoSource::uri)
+                .containsExactly(uri("a.mp4"));
+    }
+
+    @Test
+    void besideVideoIdAndUriOnlyFootageGivesSettings() throws IOException {
+        manifest("m.jsonl", """
+                {"video_id": "a", "uri": "a.mp4", "fps": 30, "footage": {"start": 2}}
+                {"video_id": "b", "path": "b.mp4", "fps": 30, "start": NaN, "frames": 250, "region": "EU"}
+                """);
+
+        assertThat(resolve("m.jsonl"))
+                .map(video -> video.settings().fps() + " " + video.settings().start())
+                .containsExactly("0.0 2", "30.0 ");
+    }
+
+    @Test
     void masksBesideFramesAreNoVideo() throws IOException {
         frames(
                 "davis/bear/frames/0.jpg",
@@ -97,17 +137,12 @@ class InputResolverTest {
         file("text.txt");
         file("noending");
         file("one.png");
-        frames("mixed/0.jpg");
-        file("mixed/clip.mp4");
-        frames("nested/0.jpg", "nested/more/0.jpg");
         badInput(() -> resolve("empty"), "empty", "looked for", "mp4");
         badInput(() -> resolve("missing"), "missing", "no such file", "looked for");
         badInput(() -> resolve("text.txt/frames"), "no such file");
         badInput(() -> resolve("text.txt"), "unknown kind");
         badInput(() -> resolve("noending"), "unknown kind");
         badInput(() -> resolve("one.png"), "single image");
-        badInput(() -> resolve("mixed"), "mixed", "0.jpg", "clip.mp4");
-        badInput(() -> resolve("nested"), "nested", "more");
         badInput(
                 () -> resolver.resolve(List.of("s3:/clip.mp4"), new KnownVideos(), soFar -> {}),
                 "s3:/clip.mp4",
@@ -178,27 +213,21 @@ class InputResolverTest {
                 "{\"video_id\": \"a\", \"uri\": \"a\\u0000b\"}",
                 "{\"video_id\": \"a\", \"uri\": \"\"}",
                 "{\"video_id\": \"a\"}",
-                "{\"uri\": \"a\"}",
-                "{\"video_id\": 7, \"uri\": \"a\"}",
-                "{\"video_id\": \"../a\", \"uri\": \"a\"}",
-                "{\"video_id\": \".a\", \"uri\": \"a\"}",
-                "{\"video_id\": \"a/b\", \"uri\": \"a\"}",
-                "{\"video_id\": \"a b\", \"uri\": \"a\"}",
-                "{\"video_id\": \"ok\", \"uri\": \"a\"}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": [\"../0.jpg\"]}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": [\"x\\\\0.jpg\"]}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": [\"..\"]}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": [\"0.jpg\", \"0.jpg\"]}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": [1]}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": []}",
-                "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": \"0.jpg\"}",
                 "{\"video_id\": \"a\", \"uri\": \"a\"} x",
                 "[1, 2]",
                 "not json",
                 "{",
             })
-    void aBadLineIsRefusedByFileAndLine(String line) throws IOException {
+    void aBadLineCostsOnlyItselfAndIsNamedByFileAndLine(String line) throws IOException {
         manifest("m.jsonl", "{\"video_id\": \"ok\", \"uri\": \"a\"}\n" + line + "\n");
+        assertThat(ids("m.jsonl")).containsExactly("ok");
+        manifest("m.jsonl", "\n" + line);
         badInput(() -> resolve("m.jsonl"), "m.jsonl line 2");
     }
 
@@ -231,7 +260,7 @@ class InputResolverTest {
                             "s3://bucket/c.mp4",
                             uri("data/d.mp4"));
         }
-        manifest("data/list.txt", "clips/a.mp4\n../a.mp4\n");
+        manifest("data/list.txt", "\n../a.mp4\n");
         badInput(() -> resolve("data/list.txt"), "list.txt line 2", "leads out");
     }
 
@@ -256,7 +285,7 @@ class InputResolverTest {
         manifest("empty.jsonl", "\n\n");
         badInput(() -> resolve("empty.jsonl"), "no lines");
         Files.write(root.resolve("latin.jsonl"), new byte[] {'{', '"', (byte) 0xe9, '"', '\n'});
-        badInput(() -> resolve("latin.jsonl"), "UTF-8");
+        badInput(() -> resolve("latin.jsonl"), "line 1", "JSON object");
         manifest("annotations.json", "{\n \"info\": {}\n}\n");
         badInput(() -> resolve("annotations.json"), "line 1", "JSON object");
     }

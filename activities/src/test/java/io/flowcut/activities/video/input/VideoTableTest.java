@@ -4,6 +4,7 @@ import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.workflows.config.FootageConfig;
@@ -49,6 +50,13 @@ class VideoTableTest {
             list.CSV => sep=;~Videos;~File Path;camera~ videos/ä.mp4 ;7~videos/frames of b;8~;15
             list.csv => ,video,path~0,first,videos/ä.mp4~1,second,videos/frames of b
             list.tsv => 1^videos/ä.mp4^north~2^videos/frames of b^
+            list.txt => videos/ä.mp4 0~videos/frames of b 120 3
+            list.csv => videos/ä.mp4 a dog runs~videos/frames of b 3
+            list.txt => path,label~videos/ä.mp4,x~videos/frames of b,y
+            list.txt => videos/ä.mp4~a note~../out.mp4~"videos/frames of b"
+            list.csv => url,video,local~https://example.org/1.mp4,1.mp4,videos/ä.mp4~https://example.org/2.mp4,2.mp4,videos/frames of b
+            list.csv => path,title,fps~videos/ä.mp4,"a 5 inch~b.mp4,x,fast~videos/frames of b,"a, b"
+            list.jsonl => {"file_name": "videos/ä.mp4"}~{"file_na~{"video": {"path": "videos/frames of b"}}
             list.txt => path^note~videos/ä.mp4^x~videos/frames of b^y
             list.txt => "videos\\ä.mp4"~"videos\\frames of b"
             list.txt => .\\videos\\ä.mp4~videos\\frames of b
@@ -76,6 +84,20 @@ class VideoTableTest {
                 .containsExactly(
                         new FootageConfig("1.5", "90f", 29.97, "0%,50%,100%,50%", "", false, true, true, true, true),
                         FootageConfig.DEFAULT);
+    }
+
+    @Test
+    void idsOfOtherProgramsAreMadeSafeAndUniqueAndARepeatedRowCountsOnce() throws IOException {
+        assertThat(resolve("video_id,path,text\n-Zy4,a.mp4\n../b c,b.mp4\nx,c.mp4,one\nx,c.mp4,two\nx,d.mp4\n"))
+                .map(VideoSource::videoId)
+                .containsExactly("Zy4", "b_c", "x", "x-2");
+    }
+
+    @Test
+    void aTextListMayBeInTheCharsetOfWindows() throws IOException {
+        assertThat(resolve("list.txt", "videos\\ä.mp4\r\n", TextFile.WESTERN))
+                .map(video -> Location.of(video.uri()).name())
+                .containsExactly("ä.mp4");
     }
 
     @Test
@@ -107,11 +129,9 @@ class VideoTableTest {
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             name,size~a,1                      => no column names videos
             path~                              => has no lines with videos
-            path~"a.mp4~b.mp4                  => row 2: its quotes do not match
             path;fps~~a.mp4;1,500              => row 3: footage.fps is not a number
             path;fps~a.mp4;30/0                => row 2: footage.fps: Infinity is not allowed
             path;region~a.mp4;0,0.5,640,0.5    => percent beside pixels
-            path,video_id~a.mp4,x~b.mp4,x      => row 3: video_id "x" is used twice
             path~../a.mp4                      => leads out of the manifest's folder
             """)
     void whatIsWrongIsNamedWithItsRow(String lines, String cause) {

@@ -47,4 +47,21 @@ class ImageChangeTest {
             }
         }
     }
+
+    @Test
+    void aChangeInTheOutermostPixelsOfAnySideCountsAtAnySize() {
+        for (int size = 32; size < 40; size++) {
+            int[][] startsAndSteps = {{0, 1}, {0, size}, {size - 1, size}, {size * (size - 1), 1}};
+            for (int[] side : startsAndSteps) {
+                byte[] levels = new byte[size * size];
+                for (int i = 10; i < 18; i++) {
+                    levels[side[0] + i * side[1]] = 120;
+                }
+                SmallImage empty = new SmallImage(size, size, new byte[levels.length]);
+                assertThat(ImageChange.between(new SmallImage(size, size, levels), empty)
+                                .moved())
+                        .isGreaterThan(4);
+            }
+        }
+    }
 }

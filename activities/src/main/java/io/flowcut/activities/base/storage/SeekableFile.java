@@ -1,7 +1,5 @@
-package io.flowcut.activities.output.packed;
+package io.flowcut.activities.base.storage;
 
-import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +8,7 @@ import org.apache.parquet.io.InputFile;
 import org.apache.parquet.io.SeekableInputStream;
 
 /** A file on a disk or in S3 as Parquet's reader needs it, which fetches only the footer and the row groups that it wants. */
-record SeekableFile(FileSystem files, Location file, long size) implements InputFile {
+public record SeekableFile(FileSystem files, Location file, long size) implements InputFile {
     @Override
     public long getLength() {
         return size;
@@ -38,7 +36,7 @@ record SeekableFile(FileSystem files, Location file, long size) implements Input
     }
 
     private InputStream open() {
-        return files.open(file).orElseThrow(() -> FlowCutException.badInput(file, "missing; label again"));
+        return files.open(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
     }
 
     /** Skips forward, and opens the file anew to go back. */
