@@ -1,8 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.run.Job;
@@ -11,9 +9,7 @@ import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -94,7 +90,7 @@ class LabelCommand extends BaseCommand {
             loaded.training().checkSizes();
             LearningJob learning = new LearningJob(job.inputs(), job.name(), out);
             LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);
-            keepArena(loaded);
+            videos.keepArena(Location.of(out), loaded.storage(), this::note);
             return reporter(output).report(learned);
         }
         if (preview) {
@@ -106,27 +102,10 @@ class LabelCommand extends BaseCommand {
             }
         }
         LabelJob.Labelled labelled = run(job, loaded, out, temporal.services(environment()), output);
-        keepArena(loaded);
+        videos.keepArena(Location.of(out), loaded.storage(), this::note);
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
         return reporter(output).report(labelled, loaded.storage());
-    }
-
-    /** Gives the output a copy of the arena for its review and its tables, but not in place of what a person has drawn there. */
-    private void keepArena(FlowCutConfig settings) {
-        if (videos.arena.isEmpty()) {
-            return;
-        }
-        Location given = Location.of(videos.arena.get());
-        Location own = Location.of(out).resolve(OutputNames.ARENA);
-        try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
-            Optional<byte[]> earlier = files.read(own);
-            if (earlier.isEmpty()) {
-                files.copy(given, own);
-            } else if (!Arrays.equals(earlier.get(), files.read(given).orElse(null))) {
-                note(own + " differs from " + given + ", and is kept; export takes it unless you give --arena");
-            }
-        }
     }
 }

@@ -105,6 +105,9 @@ final class SelfTrainCommand extends BaseCommand {
         SelfTrainSettings.check(loaded);
         tracking().artifactTrouble().ifPresent(this::note);
         SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), output);
+        for (LabelResult labels : List.of(result.labels(), result.predicted())) {
+            videos.keepArena(Location.of(labels.annotations()).parent(), loaded.storage(), this::note);
+        }
         output.report(terminal(), result, () -> print(result));
         return ExitCode.of(result.state());
     }

@@ -101,11 +101,13 @@ final class SubmitCommand extends BaseCommand {
                         loaded, job.inputs(), out, job.name(), Optional.empty(), replace, made -> made);
                 // Its workers find the videos.
                 var state = new Jobs(service.client()).submit(learning, storage, order, existing);
+                videos.keepArena(output.place(), loaded.storage(), this::note);
                 print(new LabelJob.Submitted(learning.id(), 0, state), output);
                 return;
             }
             var submitted = job.submit(
                     service.client(), storage, loaded.pipeline(), output, order, existing, others, this::note);
+            videos.keepArena(output.place(), loaded.storage(), this::note);
             print(submitted, output);
         }
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline())) {

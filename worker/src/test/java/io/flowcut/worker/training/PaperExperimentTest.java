@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.mlflow.RealMlflow;
@@ -14,6 +15,7 @@ import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +24,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The preset paper-experiment, with tiny networks in the place of RAFT, DINO and ResNet-50. */
+/** The presets of the paper's three stages. That for a GPU gets tiny networks in the place of RAFT, DINO and ResNet-50. */
 class PaperExperimentTest {
 
     private static final List<String> TINY = List.of(
@@ -60,11 +64,12 @@ class PaperExperimentTest {
         return Json.COMPACT.readTree(folder.resolve(file).toFile());
     }
 
-    @Test
-    void eachSettingSaysWhereItsValueComesFrom() throws IOException {
-        assertThat(Resources.readLines(Resources.getResource("presets/paper-experiment.yaml"), StandardCharsets.UTF_8))
+    @ParameterizedTest
+    @EnumSource(names = {"PAPER_EXPERIMENT", "PAPER_CPU"})
+    void eachSettingSaysWhereItsValueComesFrom(Preset preset) throws IOException {
+        assertThat(Resources.readLines(Resources.getResource("presets/" + preset + ".yaml"), StandardCharsets.UTF_8))
                 .filteredOn(line -> line.startsWith(" "))
-                .hasSize(Preset.PAPER_EXPERIMENT.settings().size())
+                .hasSize(preset.settings().size())
                 .allMatch(line -> line.matches(".* # (paper|related: |ours).*"));
     }
 
@@ -111,5 +116,33 @@ class PaperExperimentTest {
                     assertThat(run.at("/data/metrics").findValuesAsText("key"))
                             .contains("labels/ytvis/AP", "predicted/ytvis/AP", "other/ytvis/AP");
                 });
+    }
+
+    @Test
+    @Tag("slow")
+    void theRecipeForACpuNeedsNoModelShowsItsStagesAndKeepsAnArena() throws IOException {
+        environment.put("FLOWCUT_MODELS_CACHE", folder.resolve("empty").toString());
+        environment.put("FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch").toString());
+        Files.writeString(
+                folder.resolve("arena.yaml"),
+                "all:\n  size: 160x96\n  scale: 40cm/160\n  regions:\n    cage: 0,0,156,96\n");
+        String recipe = " --preset paper-cpu --set features.size=fit140";
+
+        succeed("demo --frames 4 --objects 1 --size 160x96 --out ./demo" + recipe);
+        succeed(
+                "self-train ./demo/demo-clip/frames --arena ./arena.yaml --set training.steps=1 --set training.batch=1 --set assembly.minScore=0 --set features.flowImage=true --out ./out"
+                        + recipe);
+        succeed("export ./out/labels --format table --out ./tables");
+
+        assertThat(folder.resolve("demo/report.html")).content().containsOnlyOnce("<section id=\"method\">");
+        assertThat(TrackEvaluation.of(folder.resolve("demo/demo-clip/masks"), folder.resolve("demo/masks/demo-clip"))
+                        .meanJ())
+                .isGreaterThan(0.5);
+        assertThat(ModelDescription.read(folder.resolve("out/training/model"))
+                        .network()
+                        .head())
+                .isEqualTo("random");
+        assertThat(folder.resolve("tables/tracks.csv")).content().contains(",cm,", "cage");
+        assertThat(folder.resolve("out/predicted/arena.yaml")).hasSameBinaryContentAs(folder.resolve("arena.yaml"));
     }
 }
