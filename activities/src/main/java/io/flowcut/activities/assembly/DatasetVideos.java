@@ -3,25 +3,26 @@ package io.flowcut.activities.assembly;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.FrameSample;
+import io.flowcut.activities.output.Split;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The videos of all selections as those of one dataset: a video that several label outputs hold, or one of them under
- * several ids, is one, by its content and region; different ones with the same id get names of their own; and all regions of one
- * file lie on one side of the split. None of it depends on the order in which the outputs were named.
+ * several ids, is one, by its content and region; different ones with the same id get names of their own; and each lies on
+ * one side of the {@link Split}. None of it depends on the order in which the outputs were named.
  */
 final class DatasetVideos {
     private static final int DIGEST_DIGITS = 8;
@@ -88,7 +89,10 @@ final class DatasetVideos {
     record Source(String segments, IndexedVideo video) {}
 
     /** @param selections the videos of each selection, by the SHA-256 of its segments */
-    static List<DatasetVideo> of(Map<String, List<IndexedVideo>> selections, AssemblyConfig config) {
+    static List<DatasetVideo> of(
+            Map<String, List<IndexedVideo>> selections,
+            AssemblyConfig config,
+            Function<IndexedVideo, Optional<FrameSample>> samples) {
         Map<String, List<Source>> byDigest = new TreeMap<>();
         selections.forEach((segments, indexed) -> {
             for (IndexedVideo video : indexed) {
@@ -104,8 +108,17 @@ final class DatasetVideos {
             sources.sort(order);
             ids.add(sources.get(0).video().videoId());
         }
-        Set<String> validation =
-                validation(selections.values().stream().flatMap(List::stream).toList(), config);
+        List<Split.Video> videos = selections.values().stream()
+                .flatMap(List::stream)
+                .map(video -> new Split.Video(
+                        video.digest(),
+                        video.uri(),
+                        video.frames(),
+                        /* hasObjects= */ true,
+                        Optional.ofNullable(video.split()),
+                        () -> samples.apply(video)))
+                .toList();
+        Set<String> validation = new Split(config.valShare(), config.seed()).validation(videos);
         List<DatasetVideo> all = new ArrayList<>();
         byDigest.forEach((digest, sources) -> {
             IndexedVideo video = sources.get(0).video();
@@ -114,35 +127,5 @@ final class DatasetVideos {
         });
         all.sort(Comparator.comparing(DatasetVideo::name));
         return all;
-    }
-
-    /** The digests of the videos for validation. A dataset that has both sides keeps them; the other videos are drawn. */
-    private static Set<String> validation(List<IndexedVideo> videos, AssemblyConfig config) {
-        Set<String> given = digests(videos, "val");
-        Set<String> free = digests(videos, null);
-        Set<String> train = digests(videos, "train");
-        Set<String> assigned = Sets.union(given, train);
-        if (given.isEmpty() || train.isEmpty() || config.valShare() == 0) {
-            return drawn(Sets.union(free, assigned), config);
-        }
-        return Sets.union(given, drawn(Sets.difference(free, assigned), config));
-    }
-
-    private static Set<String> digests(List<IndexedVideo> videos, @Nullable String split) {
-        return videos.stream()
-                .filter(video -> Objects.equals(video.split(), split))
-                .map(IndexedVideo::digest)
-                .collect(Collectors.toSet());
-    }
-
-    /** Those whose hash with the seed is smallest; one at least of two or more. */
-    private static Set<String> drawn(Set<String> digests, AssemblyConfig config) {
-        Map<String, String> ranked = new TreeMap<>();
-        digests.forEach(digest -> ranked.put(Sha256.of(config.seed() + " " + digest), digest));
-        long wanted = Math.round(config.valShare() * digests.size());
-        if (config.valShare() > 0 && digests.size() > 1) {
-            wanted = Math.max(1, Math.min(wanted, digests.size() - 1));
-        }
-        return ranked.values().stream().limit(wanted).collect(Collectors.toSet());
     }
 }

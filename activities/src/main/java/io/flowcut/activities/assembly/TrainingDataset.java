@@ -15,6 +15,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.input.FolderListing;
@@ -74,7 +75,11 @@ record TrainingDataset(Storage storage) {
             warnings.addAll(selection.warnings());
             replacedVideos(Location.of(selection.labels())).ifPresent(warnings::add);
         }
-        List<DatasetVideo> videos = DatasetVideos.of(index, request.config());
+        StepProgress compared = progress.tally("videos compared");
+        List<DatasetVideo> videos = DatasetVideos.of(index, request.config(), video -> {
+            compared.finished(0);
+            return FrameSample.of(storage, video.uri(), video.digest(), progress);
+        });
         if (videos.isEmpty()) {
             throw FlowCutException.badInput(
                     request.selections().stream().map(SegmentSelection::labels).collect(Collectors.joining(", ")),
@@ -87,7 +92,8 @@ record TrainingDataset(Storage storage) {
         if (val.videos.isEmpty()
                 && !request.config().confirm()
                 && request.config().valShare() > 0) {
-            warnings.add("only one video: nothing is kept for validation");
+            warnings.add((videos.size() == 1 ? "only one video" : "all videos are copies or parts of one recording")
+                    + ": nothing is kept for validation");
         }
         Reviews reviews = new Reviews(storage.files(), request.selections());
         EvidenceWriter evidence = new EvidenceWriter();
@@ -141,7 +147,7 @@ record TrainingDataset(Storage storage) {
         return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), dropped, warnings, read);
     }
 
-    /** The assembly reads no frame, so without this warning only the training would notice them. */
+    /** The assembly does without the frames, so without this warning only the training would notice them. */
     private Optional<String> replacedVideos(Location folder) {
         FileSystem labels = storage.files();
         // An annotated dataset may be a single file.

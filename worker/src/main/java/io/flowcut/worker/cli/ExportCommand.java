@@ -13,6 +13,7 @@ import io.flowcut.activities.formats.export.PolygonLoss;
 import io.flowcut.activities.formats.export.TableOptions;
 import io.flowcut.activities.objects.Outline;
 import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.training.input.AssembledLabels;
 import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
@@ -23,6 +24,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Write labels as tables, COCO, YOLO, CVAT, MOT, a video and more.",
             "",
-            "Reads an output of flowcut label, YouTube-VIS, DAVIS, or label images. The formats:",
+            "Reads an output of flowcut label, an assembled dataset, YouTube-VIS, DAVIS, or label images. The formats:",
             "  table:       positions and speeds in each frame, and a summary of each",
             "               track, as CSV and Parquet; --out is a folder, or one of these",
             "  coco:        COCO JSON, and the frames unless --out ends in .json",
@@ -49,6 +51,7 @@ import picocli.CommandLine.Parameters;
             "  mot-gt:      the same as ground truth, VIDEO/gt/gt.txt",
             "  mots:        MOTS text, with masks that do not overlap",
             "  ytvis:       YouTube-VIS JSON",
+            "  ytvis-frames: the same as a folder to train on, with frames and a split",
             "  davis:       palette PNGs, VIDEO/FRAME.png",
             "  tiff:        a stack of 16-bit label images for each video",
             "  ctc:         the Cell Tracking Challenge's VIDEO_RES, with parents",
@@ -66,7 +69,9 @@ import picocli.CommandLine.Parameters;
             "  flowcut export DAVIS --split train --format ytvis --out davis-train.json"
         })
 final class ExportCommand extends BaseCommand {
-    @Parameters(paramLabel = "PATH", description = "A folder that flowcut label wrote, also in S3, or another dataset.")
+    @Parameters(
+            paramLabel = "PATH",
+            description = "A folder that flowcut label or dataset assemble wrote, also in S3, or another dataset.")
     private String given;
 
     @Option(
@@ -188,10 +193,66 @@ final class ExportCommand extends BaseCommand {
     private void export(Location source, Location target, TableOptions table, AnyFiles files, Path work)
             throws InterruptedException {
         Location folder = ExportSource.folder(source);
+        boolean oneSide = source.name().matches("(train|val)\\.json");
+        Location assembled = oneSide ? source.parent() : source;
+        if (AssembledLabels.isIn(files, assembled)) {
+            // A user may have put the frames beside the dataset.
+            if (format.isTrainingFolder(target) && !files.isFolder(assembled.resolve("JPEGImages"))) {
+                exportAssembled(
+                        assembled,
+                        oneSide ? Optional.of(Location.stem(source.name())) : split.name(),
+                        target,
+                        files,
+                        work);
+                return;
+            }
+            note(
+                    "this export has the segments of one side, and no doubtful masks; to train on the dataset, export yolo, ytvis-frames, or coco to a folder");
+        }
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
         ExportSource opened = ExportSource.open(files, source, split.name(), work);
         DatasetPart dataset = opened.dataset();
         Optional<LabelRun> run = opened.run();
+        narrow(dataset, source, waiting);
+        TableOptions measured =
+                format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
+        Export export = new Export(dataset, files, target, every, measured, reader -> {
+            String store = run.isPresent() ? folder.toString() : work.toString();
+            try (Storage storage = new Storage(Job.store(config().storage(), store))) {
+                return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
+            }
+        });
+        write(export);
+        opened.earlier()
+                .flatMap(scores -> scores.unknown().stream().findFirst())
+                .filter(name -> format == ExportFormat.table)
+                .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"
+                        + " row is checked; label the video again"));
+        if (!complete
+                && format.isTrainingFolder(target)
+                && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {
+            note(VideoOptions.NOT_EVERY_INSTANCE);
+        }
+    }
+
+    private void exportAssembled(Location folder, Optional<String> side, Location target, AnyFiles files, Path work) {
+        try (Storage storage = new Storage(Job.store(config().storage(), work.toString()))) {
+            AssembledLabels labels = new AssembledLabels(folder.toString(), side, storage);
+            DatasetPart dataset = new DatasetPart(labels, Map.of());
+            narrow(dataset, folder, /* waiting= */ 0);
+            write(new Export(
+                    dataset,
+                    files,
+                    target,
+                    every,
+                    TableOptions.NONE,
+                    reader -> reader.applyAsLong(new DatasetImages(dataset, folder, storage))));
+            labels.notes().forEach(this::note);
+        }
+    }
+
+    /** @param waiting corrections that are not finished */
+    private void narrow(DatasetPart dataset, Location source, int waiting) {
         video.ifPresent(dataset::keepVideo);
         if (!classes) {
             dataset.dropClasses();
@@ -203,31 +264,16 @@ final class ExportCommand extends BaseCommand {
                 throw FlowCutException.badInput(source, waiting > 0 ? "no frame is complete yet" : unmarked);
             }
         }
-        TableOptions measured =
-                format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
-        Export export = new Export(dataset, files, target, every, measured, reader -> {
-            String store = run.isPresent() ? folder.toString() : work.toString();
-            try (Storage storage = new Storage(Job.store(config().storage(), store))) {
-                return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
-            }
-        });
+    }
+
+    private void write(Export export) {
         long objects = format.write(export);
-        int videos = dataset.videos().size();
-        printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, target);
+        int videos = export.dataset().videos().size();
+        printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, export.target());
         PolygonLoss loss = export.loss();
         if (loss.polygons() > 0) {
             printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());
         }
         export.notes().forEach(this::note);
-        opened.earlier()
-                .flatMap(scores -> scores.unknown().stream().findFirst())
-                .filter(name -> format == ExportFormat.table)
-                .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"
-                        + " row is checked; label the video again"));
-        if (!complete
-                && (format == ExportFormat.yolo || format == ExportFormat.yolo_boxes)
-                && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {
-            note(VideoOptions.NOT_EVERY_INSTANCE);
-        }
     }
 }

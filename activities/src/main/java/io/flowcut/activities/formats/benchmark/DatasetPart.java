@@ -3,6 +3,7 @@ package io.flowcut.activities.formats.benchmark;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.google.common.collect.Streams;
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -11,6 +12,7 @@ import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to the complete frames. */
@@ -62,7 +65,7 @@ public final class DatasetPart implements LabelledDataset {
     /** Keeps the frames that a person marked as complete, and the videos that have some. */
     public void keepCompleteFrames() {
         onlyComplete = true;
-        originals.removeIf(video -> complete(video).isEmpty());
+        originals.removeIf(video -> completeOfOriginal(video).isEmpty());
     }
 
     /** Takes the scores of the masks from elsewhere, in tracks that are {@link #checkedAsWhole}. */
@@ -70,8 +73,46 @@ public final class DatasetPart implements LabelledDataset {
         earlierScores = scores;
     }
 
-    private List<FrameRange> complete(LabelledVideo video) {
-        return sources.containsKey(video.name()) ? sources.get(video.name()).complete() : List.of();
+    /** Some videos of a dataset. */
+    public static DatasetPart of(LabelledDataset all, Predicate<LabelledVideo> wanted) {
+        DatasetPart part = new DatasetPart(all, Map.of());
+        part.originals.removeIf(wanted.negate());
+        return part;
+    }
+
+    @Override
+    public List<FrameRange> complete(LabelledVideo video) {
+        return completeOfOriginal(originals.get(video.index()));
+    }
+
+    private List<FrameRange> completeOfOriginal(LabelledVideo video) {
+        return sources.containsKey(video.name()) ? sources.get(video.name()).complete() : all.complete(video);
+    }
+
+    @Override
+    public List<List<Integer>> clips(LabelledVideo video) {
+        if (!isAssembled()) {
+            return LabelledDataset.super.clips(video);
+        }
+        Set<Integer> labelled = Set.copyOf(Ints.asList(labelledFrames(video)));
+        return all.clips(originals.get(video.index())).stream()
+                .filter(labelled::containsAll)
+                .toList();
+    }
+
+    @Override
+    public boolean isAssembled() {
+        return all.isAssembled();
+    }
+
+    @Override
+    public boolean validates(LabelledVideo video) {
+        return all.validates(originals.get(video.index()));
+    }
+
+    @Override
+    public Optional<FrameSource> open(LabelledVideo video) {
+        return all.open(originals.get(video.index()));
     }
 
     @Override
@@ -112,7 +153,9 @@ public final class DatasetPart implements LabelledDataset {
 
     @Override
     public int[] labelledFrames(LabelledVideo video) {
-        IntStream labelled = coverage(video).frames().frames();
+        IntStream labelled = sources.containsKey(video.name())
+                ? coverage(video).frames().frames()
+                : IntStream.of(all.labelledFrames(originals.get(video.index())));
         return labelled.filter(frame -> !onlyComplete || FrameRanges.contain(complete(video), frame))
                 .toArray();
     }

@@ -1,11 +1,14 @@
 package io.flowcut.activities.formats.benchmark;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.SafeNames;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.nio.file.Path;
 import java.util.List;
@@ -109,6 +112,31 @@ public interface LabelledDataset {
     /** The frames that have labels, ascending. An export of images leaves the others out: their objects would pass for background. */
     default int[] labelledFrames(LabelledVideo video) {
         return coverage(video).frames().frames().toArray();
+    }
+
+    /** The frames in which a person says that no object is missing. */
+    default List<FrameRange> complete(LabelledVideo video) {
+        return List.of();
+    }
+
+    /** The sequences of labelled frames through which each object keeps its track. They may overlap. */
+    default List<List<Integer>> clips(LabelledVideo video) {
+        return List.of(Ints.asList(labelledFrames(video)));
+    }
+
+    /** Whether {@code dataset assemble} made it. It then has a split, and its crowds are doubtful pseudo-labels. */
+    default boolean isAssembled() {
+        return false;
+    }
+
+    /** Whether an assembled dataset keeps a video for validation. */
+    default boolean validates(LabelledVideo video) {
+        return false;
+    }
+
+    /** Opens a video, where the dataset itself knows its place. */
+    default Optional<FrameSource> open(LabelledVideo video) {
+        return Optional.empty();
     }
 
     /** The image of a frame; empty where the dataset is without. */

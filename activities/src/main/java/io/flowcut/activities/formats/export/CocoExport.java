@@ -1,20 +1,24 @@
 package io.flowcut.activities.formats.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Split;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * COCO with an image for each frame: images have {@code video_id} and {@code frame_id} (from 0), annotations {@code
- * instance_id}, the same for one object through its video and no other one's, and its number in the video. A folder gets the frames too.
+ * instance_id}, the same for one object through its video and no other one's, and its number in the video. A folder gets the frames too,
+ * and the split of an assembled dataset.
  */
 final class CocoExport {
     private record Video(
@@ -50,8 +54,18 @@ final class CocoExport {
             return export.toJson(CocoExport::write);
         }
         return export.toImageFolder((images, folder) -> {
-            images.write(folder, "images/train/");
-            return export.toJson(folder, "annotations/instances_train.json", CocoExport::write);
+            LabelledDataset all = export.dataset();
+            Function<LabelledVideo, String> sideOf = video -> all.validates(video) ? Split.VAL : Split.TRAIN;
+            images.write(folder, video -> "images/" + sideOf.apply(video) + "/");
+            export.noteDoubtfulMasks();
+            long objects = 0;
+            for (String side : all.videos().stream().map(sideOf).distinct().toList()) {
+                LabelledDataset part =
+                        DatasetPart.of(all, video -> sideOf.apply(video).equals(side));
+                objects += export.toJson(
+                        folder, "annotations/instances_" + side + ".json", (whole, json) -> write(part, json));
+            }
+            return objects;
         });
     }
 
@@ -76,12 +90,14 @@ final class CocoExport {
         json.writeEndArray();
         json.writeArrayFieldStart("annotations");
         long objects = 0;
+        long doubts = 0;
         long annotations = 0;
         firstImage = 1;
         for (LabelledVideo video : dataset.videos()) {
             LabelledFrames labelled = dataset.coverage(video).frames();
             for (LabelledTrack track : dataset.eachTrack(video)) {
                 objects++;
+                doubts += dataset.isAssembled() && track.crowd() ? 1 : 0;
                 for (TrackMask mask : track.masks()) {
                     if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
                         json.writePOJO(new Annotation(
@@ -103,6 +119,6 @@ final class CocoExport {
         }
         json.writeEndArray();
         json.writeEndObject();
-        return objects;
+        return objects - doubts;
     }
 }

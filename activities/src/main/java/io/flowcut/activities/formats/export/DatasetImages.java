@@ -3,6 +3,7 @@ package io.flowcut.activities.formats.export;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.google.common.base.Suppliers;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -10,8 +11,12 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.image.ImageReading;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
@@ -20,6 +25,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.EarlierReading;
+import io.flowcut.activities.video.FolderFrames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.Selection;
@@ -43,6 +49,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -169,6 +176,10 @@ public final class DatasetImages {
 
     /** @throws FlowCutException of type BadInput when there are none, or others than were labelled */
     Frames open(LabelledVideo video) {
+        Optional<FrameSource> own = dataset.open(video);
+        if (own.isPresent()) {
+            return new Frames(frame -> own.get().read(frame).buffered(), () -> PER_SECOND, () -> 1, own.get()::close);
+        }
         SourceVideo source = sources.get(video.name());
         if (source == null) {
             return new Frames(frame -> image(video, frame), () -> PER_SECOND, () -> 1, () -> {});
@@ -182,9 +193,29 @@ public final class DatasetImages {
                 frames::close);
     }
 
+    Optional<FrameSample> sample(LabelledVideo video) {
+        return source(video)
+                .map(source -> FrameSample.of(storage, source.uri(), source.digest(), StepProgress.UNSHOWN))
+                .orElseGet(() -> dataset.image(video, 0)
+                        .map(any -> FrameSample.of(video.frames(), frame -> decoded(file(video, frame)))));
+    }
+
     private BufferedImage image(LabelledVideo video, int frame) {
+        return opaque(FrameFiles.image(file(video, frame)));
+    }
+
+    private RgbImage decoded(Path file) {
+        return new ImageDecoder()
+                .decode(
+                        file.toString(),
+                        FolderFrames.read(storage, Location.of(file)),
+                        ImageReading.AS_STORED,
+                        Integer.MAX_VALUE);
+    }
+
+    private Path file(LabelledVideo video, int frame) {
         String missing = "the dataset has no images of its frames, which this format needs";
-        return opaque(FrameFiles.image(dataset.image(video, frame).orElseThrow(() -> badInput(video.name(), missing))));
+        return dataset.image(video, frame).orElseThrow(() -> badInput(video.name(), missing));
     }
 
     /** The video as it was read when it was labelled. */
@@ -213,6 +244,11 @@ public final class DatasetImages {
 
     /** Writes the labelled frames under their names, as JPEG or PNG. */
     void write(OutputFolder output, String folder) {
+        write(output, video -> folder);
+    }
+
+    /** The same, with a folder for each video. */
+    void write(OutputFolder output, Function<LabelledVideo, String> folder) {
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             SeenObjects seen = new SeenObjects(dataset, video);
@@ -220,7 +256,7 @@ public final class DatasetImages {
                 for (int frame : dataset.labelledFrames(video)) {
                     BufferedImage image = seen.painted(frames.read(frame), frame);
                     boolean png = names.get(frame).toLowerCase(Locale.ROOT).endsWith(".png");
-                    output.write(folder + names.get(frame), png ? ImageEncoder.png(image) : jpeg(image));
+                    output.write(folder.apply(video) + names.get(frame), png ? ImageEncoder.png(image) : jpeg(image));
                 }
             }
         }

@@ -7,8 +7,10 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
@@ -153,6 +155,31 @@ public record Export(
         if (hasIgnoredPixels()) {
             notes.add(
                     "objects outside the labelled region have no masks; videos[].ignored has those pixels, which exports with images paint grey");
+        }
+    }
+
+    /** For a format that lists every frame of a video. */
+    void noteUnlabelledFrames(String remedy) {
+        long frames = dataset.videos().stream()
+                .mapToLong(video ->
+                        video.frames() - dataset.coverage(video).frames().count())
+                .sum();
+        if (frames > 0) {
+            notes.add(frames
+                    + " frames were never labelled and are listed without objects, which a trainer would learn as background; "
+                    + remedy);
+        }
+    }
+
+    void noteDoubtfulMasks() {
+        long masks = dataset.isAssembled()
+                ? dataset.videos().stream()
+                        .flatMap(video -> dataset.tracks(video).stream())
+                        .filter(LabelledTrack::crowd)
+                        .count()
+                : 0;
+        if (masks > 0) {
+            notes.add("ignored: " + Markdown.count(masks, "doubtful mask") + ", with iscrowd and painted grey");
         }
     }
 

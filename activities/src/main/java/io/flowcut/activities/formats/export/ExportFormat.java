@@ -1,5 +1,6 @@
 package io.flowcut.activities.formats.export;
 
+import io.flowcut.activities.base.storage.Location;
 import java.util.function.ToLongFunction;
 
 /** The formats of {@code flowcut export}, under the names that users type. A new one is a class and a line here. */
@@ -15,6 +16,7 @@ public enum ExportFormat {
     labelstudio(Unit.FRAMES, LabelStudioExport::write),
     mp4(Unit.FRAMES, VideoExport::write),
     ytvis(Unit.TRACKS, YouTubeVisWriter::export),
+    ytvis_frames(Unit.FRAMES, YouTubeVisFolder::write),
     davis(Unit.FRAMES, DavisExport::write),
     tiff(Unit.TRACKS, LabelImageExport::writeStacks),
     ctc(Unit.FRAMES, LabelImageExport::writeChallenge),
@@ -45,10 +47,21 @@ public enum ExportFormat {
      */
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
+        if (this == tiff || this == mot_gt) {
+            export.noteUnlabelledFrames("coco, yolo and davis leave them out");
+        }
         if (consistsOfFrames()) {
             export.noteFramesLeftOut();
         }
         return objects;
+    }
+
+    /** Whether it writes a folder with frames for a trainer. */
+    public boolean isTrainingFolder(Location target) {
+        return this == yolo
+                || this == yolo_boxes
+                || this == ytvis_frames
+                || (this == coco && !target.name().endsWith(".json"));
     }
 
     /** Whether it can leave frames out, so that their objects do not pass for background. */

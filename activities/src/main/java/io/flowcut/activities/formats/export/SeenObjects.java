@@ -8,9 +8,11 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import java.awt.image.BufferedImage;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The objects of a video, as each of its frames shows them. */
 final class SeenObjects {
@@ -20,12 +22,14 @@ final class SeenObjects {
     private final List<LabelledTrack> tracks;
     private final MasksByFrame<LabelledTrack> masks;
     private final Coverage coverage;
+    private final boolean crowdsAreDoubts;
 
     record SeenObject(LabelledTrack track, Rle mask, double score) {}
 
     SeenObjects(LabelledDataset dataset, LabelledVideo video) {
         tracks = dataset.tracks(video);
         coverage = dataset.coverage(video);
+        crowdsAreDoubts = dataset.isAssembled();
         masks = new MasksByFrame<>(tracks, LabelledTrack::masks);
     }
 
@@ -39,13 +43,23 @@ final class SeenObjects {
                 .toList();
     }
 
-    /** An image to train on: grey where nobody looked, since the objects there have no labels. What a person drew there stays. */
+    boolean hasCrowd(int frame) {
+        return in(frame).stream().anyMatch(object -> object.track().crowd());
+    }
+
+    /**
+     * An image to train on: grey where nobody looked, since the objects there have no labels. What a person drew there stays. Doubtful masks are grey too,
+     * since most trainers drop crowds and learn their pixels as background.
+     */
     BufferedImage painted(BufferedImage image, int frame) {
-        Rle unseen = coverage.ignored();
-        if (unseen == null) {
+        List<Rle> unknown =
+                new ArrayList<>(Stream.ofNullable(coverage.ignored()).toList());
+        List<Rle> objects = new ArrayList<>();
+        in(frame).forEach(object -> (isDoubt(object.track()) ? unknown : objects).add(object.mask()));
+        if (unknown.isEmpty()) {
             return image;
         }
-        unseen = unseen.without(in(frame).stream().map(SeenObject::mask).toList());
+        Rle unseen = Rle.union(unknown).without(objects);
         BufferedImage copy = DatasetImages.opaque(image);
         unseen.forEachPixel(pixel -> copy.setRGB(pixel % copy.getWidth(), pixel / copy.getWidth(), GREY));
         return copy;
@@ -56,9 +70,13 @@ final class SeenObjects {
         Predicate<TrackMask> seen =
                 mask -> mask.mask().area() > 0 && coverage.frames().contains(mask.frame());
         return tracks.stream()
-                .filter(track -> track.masks().stream().anyMatch(seen))
+                .filter(track -> !isDoubt(track) && track.masks().stream().anyMatch(seen))
                 .mapToLong(LabelledTrack::id)
                 .distinct()
                 .count();
+    }
+
+    private boolean isDoubt(LabelledTrack track) {
+        return crowdsAreDoubts && track.crowd();
     }
 }

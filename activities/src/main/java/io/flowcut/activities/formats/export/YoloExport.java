@@ -3,7 +3,6 @@ package io.flowcut.activities.formats.export;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
@@ -11,24 +10,40 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.SafeNames;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
+import io.flowcut.activities.output.Split;
+import io.flowcut.workflows.Markdown;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * A dataset as Ultralytics trains on it: data.yaml, {@code images/train/VIDEO_FRAME.jpg} and a line of text for each
- * object in {@code labels/train/VIDEO_FRAME.txt}: its class and a polygon or a box, in parts of width and height. All frames of a video are on
- * one side of the split, and so are all copies of it; a single video is on both.
+ * object in {@code labels/train/VIDEO_FRAME.txt}: its class and a polygon or a box, in parts of width and height. The format has no
+ * ignored regions, so frames with a crowd are left out.
  */
-record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, DatasetImages images, OutputFolder output) {
-    private static final double VAL_SHARE = 0.2;
+final class YoloExport {
+
+    private final LabelledDataset dataset;
+    private final Function<Rle, double[]> shape;
+    private final DatasetImages images;
+    private final OutputFolder output;
+
+    /** The sides that have got a frame. */
+    private final Set<String> sides = new HashSet<>();
+
+    private int leftOut;
+
+    private YoloExport(
+            LabelledDataset dataset, Function<Rle, double[]> shape, DatasetImages images, OutputFolder output) {
+        this.dataset = dataset;
+        this.shape = shape;
+        this.images = images;
+        this.output = output;
+    }
 
     static long write(Export export) {
         return write(export, export.loss()::polygon);
@@ -37,7 +52,7 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
     /** @param shape gives the numbers of a mask in pixels, x and y in turn */
     private static long write(Export export, Function<Rle, double[]> shape) {
         return export.toImageFolder(
-                (images, folder) -> new YoloExport(export.dataset(), shape, images, folder).writeAll());
+                (images, folder) -> new YoloExport(export.dataset(), shape, images, folder).writeAll(export));
     }
 
     static long writeBoxes(Export export) {
@@ -47,18 +62,31 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
         });
     }
 
-    private long writeAll() {
+    private long writeAll(Export export) {
         List<Integer> classes =
                 dataset.categories().stream().map(VisFile.Category::id).toList();
 
-        Set<LabelledVideo> validation = validation();
+        Predicate<LabelledVideo> validation = ExportSplit.validation(dataset, images, this::hasObjects);
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
-            objects += writeVideo(video, classes, validation.contains(video) ? "val" : "train");
+            objects += writeVideo(video, classes, validation.test(video) ? Split.VAL : Split.TRAIN);
         }
-        // Ultralytics does not train without frames for validation.
-        String val = validation.isEmpty() ? "train" : "val";
-        StringBuilder yaml = new StringBuilder("train: images/train\nval: images/" + val + "\nnames:\n");
+        if (leftOut > 0) {
+            String frames = Markdown.count(leftOut, "frame")
+                    + " with a doubtful mask or a crowd, which YOLO cannot ignore; coco keeps them";
+            if (sides.isEmpty()) {
+                throw badInput(export.target(), "nothing to write: there are only " + frames);
+            }
+            export.note("left out: " + frames);
+        }
+        // Ultralytics needs frames for both sides.
+        String val = sides.contains(Split.VAL) ? Split.VAL : Split.TRAIN;
+        String train = sides.contains(Split.TRAIN) ? Split.TRAIN : val;
+        if (train.equals(val)) {
+            export.note(
+                    "data.yaml validates on the frames that it trains on, since only one side of the split has any");
+        }
+        StringBuilder yaml = new StringBuilder("train: images/" + train + "\nval: images/" + val + "\nnames:\n");
         for (int i = 0; i < classes.size(); i++) {
             String name = dataset.categories().get(i).name();
             yaml.append("  " + i + ": '" + name.replace("'", "''") + "'\n");
@@ -67,42 +95,24 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
         return objects;
     }
 
-    private Set<LabelledVideo> validation() {
-        Map<String, String> contents = new HashMap<>();
-        Map<String, List<LabelledVideo>> copies = new HashMap<>();
-        for (LabelledVideo video : dataset.videos()) {
-            // Segments of one video are videos of their own in a training dataset, but their frames share a folder.
-            String first = dataset.frameNames(video).get(0);
-            String folder = first.contains("/") ? first.substring(0, first.lastIndexOf('/')) : "/" + video.name();
-            String content = contents.computeIfAbsent(folder, unknown -> content(video));
-            copies.computeIfAbsent(content, unknown -> new ArrayList<>()).add(video);
-        }
-        // By their names' hashes: a further video moves hardly any other one to the other side.
-        return copies.values().stream()
-                .sorted(Comparator.comparing(same -> Sha256.of(
-                        Collections.min(same.stream().map(LabelledVideo::name).toList()))))
-                .limit(copies.size() < 2 ? 0 : Math.max(1, Math.round(VAL_SHARE * copies.size())))
-                .flatMap(List::stream)
-                .collect(Collectors.toSet());
-    }
-
-    /** A digest of three frames; that of the file would miss a copy in another container, or with other tags. */
-    private String content(LabelledVideo video) {
-        Sha256 digest = new Sha256();
-        try (DatasetImages.Frames frames = images.open(video)) {
-            for (int frame : List.of(0, video.frames() / 2, video.frames() - 1)) {
-                digest.bytes(DatasetImages.jpeg(frames.read(frame)));
-            }
-        }
-        return digest.hex();
+    private boolean hasObjects(LabelledVideo video) {
+        SeenObjects seen = new SeenObjects(dataset, video);
+        return IntStream.of(dataset.labelledFrames(video))
+                .anyMatch(frame -> !seen.in(frame).isEmpty() && !seen.hasCrowd(frame));
     }
 
     private long writeVideo(LabelledVideo video, List<Integer> classes, String side) {
         SeenObjects seen = new SeenObjects(dataset, video);
         String prefix = video.name().replace('/', '_') + "_";
         List<String> files = dataset.frameNames(video);
+        Set<Long> tracks = new HashSet<>();
         try (DatasetImages.Frames frames = images.open(video)) {
             for (int frame : dataset.labelledFrames(video)) {
+                if (seen.hasCrowd(frame)) {
+                    leftOut++;
+                    continue;
+                }
+                sides.add(side);
                 String name = SafeNames.require(prefix + Location.stemOfPath(files.get(frame)), video.name());
                 // Videos may take each other's names, such as "a" with its frame "b_1", and "a_b" with "1".
                 if (output.has("labels/train/" + name + ".txt") || output.has("labels/val/" + name + ".txt")) {
@@ -110,6 +120,7 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
                 }
                 StringBuilder lines = new StringBuilder();
                 for (SeenObject object : seen.in(frame)) {
+                    tracks.add(object.track().id());
                     lines.append(classes.indexOf(object.track().category()));
                     double[] numbers = shape.apply(object.mask());
                     for (int i = 0; i < numbers.length; i++) {
@@ -123,6 +134,6 @@ record YoloExport(LabelledDataset dataset, Function<Rle, double[]> shape, Datase
                 output.write("labels/" + side + "/" + name + ".txt", lines.toString());
             }
         }
-        return seen.count();
+        return tracks.size();
     }
 }

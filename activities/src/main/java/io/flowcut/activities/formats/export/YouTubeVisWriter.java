@@ -127,7 +127,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 VisFile.Category.numbered(classes));
     }
 
-    private YouTubeVisWriter(JsonGenerator json, Info info, List<VisFile.Category> categories) throws IOException {
+    YouTubeVisWriter(JsonGenerator json, Info info, List<VisFile.Category> categories) throws IOException {
         this.json = json;
         categories.forEach(category -> categoryIds.putIfAbsent(category.name(), category.id()));
         begin(json, info, categories);
@@ -146,6 +146,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
     /** Writes any dataset. */
     static long export(Export export) {
         export.noteIgnoredPixels();
+        export.noteUnlabelledFrames("heed videos[].labelled_frames, or export ytvis-frames, which leaves them out");
         return export.toJson(YouTubeVisWriter::writeAll);
     }
 
@@ -156,9 +157,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 writer.video(video.width(), video.height(), dataset.frameNames(video), dataset.coverage(video));
             }
             for (LabelledVideo video : dataset.videos()) {
-                FrameSize size = new FrameSize(video.width(), video.height());
                 for (LabelledTrack track : dataset.eachTrack(video)) {
-                    writer.annotation(video.index() + 1L, new FrameRange(0, video.frames()), size, track, null, null);
+                    writer.annotation(video.index() + 1L, video.frames(), video, track);
                 }
             }
             return writer.annotations;
@@ -231,6 +231,11 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 track.id(), category, track.score(), /* crowd= */ false, track.masks(), track.parent());
         Double classScore = track.named() == null ? null : track.named().score();
         annotation(videoId, part, size, labelled, checked ? true : null, classScore);
+    }
+
+    /** Appends an object of so many frames, which have the size of a video's. */
+    void annotation(long videoId, int length, LabelledVideo video, LabelledTrack track) throws IOException {
+        annotation(videoId, new FrameRange(0, length), new FrameSize(video.width(), video.height()), track, null, null);
     }
 
     private void annotation(

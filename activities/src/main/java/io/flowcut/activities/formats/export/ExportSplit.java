@@ -1,0 +1,44 @@
+package io.flowcut.activities.formats.export;
+
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.Split;
+import io.flowcut.workflows.config.AssemblyConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Which videos of an export are for validation: those of an assembled dataset's own split, or else those that {@link Split} chooses. */
+final class ExportSplit {
+
+    private static final double VAL_SHARE = 0.2;
+
+    private ExportSplit() {}
+
+    /** @param hasObjects whether the format keeps any object of a video */
+    static Predicate<LabelledVideo> validation(
+            LabelledDataset dataset, DatasetImages images, Predicate<LabelledVideo> hasObjects) {
+        if (dataset.isAssembled()) {
+            return dataset::validates;
+        }
+        List<Split.Video> videos = new ArrayList<>();
+        for (LabelledVideo video : dataset.videos()) {
+            // Segments of one video are videos of their own in a training dataset, but their frames share a folder.
+            String first = dataset.frameNames(video).get(0);
+            String folder = first.contains("/") ? first.substring(0, first.lastIndexOf('/')) : "/" + video.name();
+            Optional<SourceVideo> source = images.source(video);
+            videos.add(new Split.Video(
+                    source.map(SourceVideo::digest).orElse(folder),
+                    source.map(SourceVideo::uri).orElse(folder),
+                    video.frames(),
+                    hasObjects.test(video),
+                    Optional.empty(),
+                    () -> images.sample(video)));
+        }
+        Set<String> chosen = new Split(VAL_SHARE, AssemblyConfig.DEFAULT.seed()).validation(videos);
+        return video -> chosen.contains(videos.get(video.index()).content());
+    }
+}

@@ -1,0 +1,165 @@
+package io.flowcut.activities.output;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.graph.Traverser;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.workflows.Markdown;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rule by which assembly and exports divide videos between training and validation. The copies and parts of a recording form a group, which stays on one side.
+ * The groups with the smallest hashes are kept for validation, so a further video moves hardly any other, and the order of the videos does not count.
+ */
+public final class Split {
+
+    public static final String TRAIN = "train";
+    public static final String VAL = "val";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Split.class);
+
+    /** What programs that cut a recording into files append to its name. */
+    private static final Pattern PART = Pattern.compile(
+            "(?i)(?<=[^/])(?:(?:[-_.]|%20)(?:part|chunk|segment)(?:[-_]|%20)?\\d+|-Scene-\\d{3}|_\\d{6}_\\d{6}(?<=/[-\\w]{25}))(?=\\.\\w+$)");
+
+    /**
+     * @param content the same for all ranges and regions of one video, such as its digest
+     * @param uri the same for all its channels
+     * @param side the one that an annotated dataset has it on
+     * @param sample asked for only if another video has as many frames; empty where the frames cannot be read
+     */
+    public record Video(
+            String content,
+            String uri,
+            int frames,
+            boolean hasObjects,
+            Optional<String> side,
+            Supplier<Optional<FrameSample>> sample) {}
+
+    private record Sampled(String content, FrameSample sample, double mean) {}
+
+    private final double share;
+    private final int seed;
+
+    /** @param share of the groups that are kept for validation */
+    public Split(double share, int seed) {
+        this.share = share;
+        this.seed = seed;
+    }
+
+    /** The contents of the videos for validation. A dataset that has both sides keeps them. */
+    public Set<String> validation(List<Video> videos) {
+        if (share == 0) {
+            return Set.of();
+        }
+        boolean given = hasSide(videos, TRAIN) && hasSide(videos, VAL);
+        List<Video> validation = new ArrayList<>();
+        List<List<Video>> withObjects = new ArrayList<>();
+        List<List<Video>> empty = new ArrayList<>();
+        for (List<Video> group : groups(videos)) {
+            if (given && hasSide(group, VAL)) {
+                group.stream()
+                        .filter(video -> video.side().orElse(VAL).equals(VAL))
+                        .forEach(validation::add);
+            } else if (!given || !hasSide(group, TRAIN)) {
+                (group.stream().anyMatch(Video::hasObjects) ? withObjects : empty).add(group);
+            }
+        }
+        if (withObjects.size() > 1) {
+            long wanted = Math.max(1, Math.min(Math.round(share * withObjects.size()), withObjects.size() - 1));
+            withObjects.stream().limit(wanted).forEach(validation::addAll);
+            empty.stream().limit(Math.round(share * empty.size())).forEach(validation::addAll);
+        }
+        return validation.stream().map(Video::content).collect(Collectors.toSet());
+    }
+
+    private static boolean hasSide(List<Video> videos, String side) {
+        return videos.stream().anyMatch(video -> video.side().equals(Optional.of(side)));
+    }
+
+    /** In the order of their hashes. */
+    private Collection<List<Video>> groups(List<Video> videos) {
+        ListMultimap<String, Video> byContent = Multimaps.index(videos, Video::content);
+        SetMultimap<String, String> links = HashMultimap.create();
+        BiConsumer<String, String> link = (one, other) -> {
+            links.put(one, other);
+            links.put(other, one);
+        };
+        videos.stream()
+                .filter(video -> video.frames() > 1)
+                .forEach(video ->
+                        link.accept(video.content(), PART.matcher(video.uri()).replaceFirst("")));
+        linkCopies(
+                byContent.keySet().stream()
+                        .map(content -> byContent.get(content).get(0))
+                        .toList(),
+                link);
+
+        Map<String, List<Video>> groups = new TreeMap<>();
+        NavigableSet<String> waiting = new TreeSet<>(byContent.keySet());
+        while (!waiting.isEmpty()) {
+            String first = waiting.first();
+            List<Video> group = new ArrayList<>();
+            for (String content : Traverser.<String>forGraph(links::get).breadthFirst(first)) {
+                waiting.remove(content);
+                group.addAll(byContent.get(content));
+            }
+            groups.put(Sha256.of(seed + " " + first), group);
+        }
+        return groups.values();
+    }
+
+    private static void linkCopies(List<Video> videos, BiConsumer<String, String> link) {
+        int unread = 0;
+        for (Collection<Video> ofOneLength :
+                Multimaps.index(videos, Video::frames).asMap().values()) {
+            if (ofOneLength.size() < 2
+                    || ofOneLength.stream()
+                            .allMatch(
+                                    video -> video.frames() == 1 || video.side().isPresent())) {
+                continue;
+            }
+            List<Sampled> sampled = new ArrayList<>();
+            ofOneLength.forEach(video -> video.sample()
+                    .get()
+                    .ifPresent(sample -> sampled.add(new Sampled(video.content(), sample, sample.mean()))));
+            unread += ofOneLength.size() - sampled.size();
+            linkSimilar(sampled, link);
+        }
+        if (unread > 0) {
+            LOG.warn(
+                    "{} cannot be read, so copies of them may lie on both sides of the split",
+                    Markdown.count(unread, "video"));
+        }
+    }
+
+    private static void linkSimilar(List<Sampled> videos, BiConsumer<String, String> link) {
+        videos.sort(Comparator.comparingDouble(Sampled::mean).thenComparing(Sampled::content));
+        for (int i = 0; i < videos.size(); i++) {
+            Sampled one = videos.get(i);
+            int tolerance = one.sample().tolerance();
+            videos.subList(i + 1, videos.size()).stream()
+                    .takeWhile(other -> other.mean() - one.mean() <= Math.min(tolerance, FrameSample.MEAN_ERROR))
+                    .filter(other -> one.sample().isWithin(tolerance, other.sample()))
+                    .findFirst()
+                    .ifPresent(other -> link.accept(one.content(), other.content()));
+        }
+    }
+}
