@@ -1,8 +1,12 @@
 package io.flowcut.activities.base.natives;
 
+import com.sun.jna.Library;
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Platform;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.lang.invoke.MethodHandles;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.bytedeco.ffmpeg.avcodec.AVPacket;
@@ -16,6 +20,7 @@ import org.bytedeco.javacpp.BytePointer;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
+import org.bytedeco.javacpp.Loader;
 import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.javacpp.PointerPointer;
 import org.bytedeco.openblas.global.openblas_nolapack;
@@ -37,6 +42,11 @@ import org.bytedeco.opencv.opencv_core.Mat;
  */
 public final class NativeLibraries {
     private static final String JAVACPP_LOADS = "org.bytedeco.javacpp.loadlibraries";
+
+    /** Without RTLD_GLOBAL, so that no engine finds OpenBLAS in the place of its own BLAS. */
+    private static final int RTLD_LAZY = 1;
+
+    private static boolean blasOnOneThread;
 
     private NativeLibraries() {}
 
@@ -85,6 +95,25 @@ public final class NativeLibraries {
     public static void loadVideo() {
         load();
         Videos.LIBRARIES.require();
+    }
+
+    /** Like {@link #load}, and OpenBLAS then computes on the thread of its caller. This holds for the process. */
+    public static synchronized void keepBlasOnOneThread() {
+        load();
+        if (blasOnOneThread) {
+            return;
+        }
+        if (Platform.isLinux()) {
+            // JavaCPP's setter calls dlsym within dl_iterate_phdr. That takes two locks of glibc in the opposite order
+            // to dlopen, and freezes the process if another thread loads a library meanwhile.
+            NativeLibrary.getInstance(
+                            Loader.load(openblas_nolapack.class), Map.of(Library.OPTION_OPEN_FLAGS, RTLD_LAZY))
+                    .getFunction("openblas_set_num_threads")
+                    .invokeVoid(new Object[] {1});
+        } else {
+            openblas_nolapack.blas_set_num_threads(1);
+        }
+        blasOnOneThread = true;
     }
 
     /** Its initialisation loads, so that the runtime lets one thread do it and the others wait. */

@@ -52,9 +52,8 @@ final class AffinityProduct {
      * @return as {@link AffinityGraph} takes them
      */
     static long[] bits(TokenFeatures features, double tau) {
-        NativeLibraries.load();
-        // Frames are cut side by side. The setting holds for the process.
-        openblas_nolapack.blas_set_num_threads(1);
+        // Frames are cut side by side.
+        NativeLibraries.keepBlasOnOneThread();
         AffinityProduct product = new AffinityProduct(features, (float) tau);
         product.multiply();
         product.mirror();
