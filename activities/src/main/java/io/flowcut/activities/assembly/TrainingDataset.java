@@ -15,7 +15,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.input.FolderListing;
@@ -75,11 +74,7 @@ record TrainingDataset(Storage storage) {
             warnings.addAll(selection.warnings());
             replacedVideos(Location.of(selection.labels())).ifPresent(warnings::add);
         }
-        StepProgress compared = progress.tally("videos compared");
-        List<DatasetVideo> videos = DatasetVideos.of(index, request.config(), video -> {
-            compared.finished(0);
-            return FrameSample.of(storage, video.uri(), video.digest(), progress);
-        });
+        List<DatasetVideo> videos = DatasetVideos.of(index, request.config(), new VideoSamples(storage, progress)::of);
         if (videos.isEmpty()) {
             throw FlowCutException.badInput(
                     request.selections().stream().map(SegmentSelection::labels).collect(Collectors.joining(", ")),

@@ -183,7 +183,7 @@ class ConfigLoaderTest {
     void aPresetComesBeforeEverythingElse(Preset preset) {
         FlowCutConfig config = loader(Map.of("FLOWCUT_FLOW_MAX_SIDE", "640"))
                 .load(preset.settings(), Optional.empty(), List.of("features.model=mine"));
-        assertThat(config.pipeline().flow().byNetwork()).isTrue();
+        assertThat(config.pipeline().flow().byNetwork()).isEqualTo(preset != Preset.PAPER_CPU);
         assertThat(config.pipeline().flow().maxSide()).isEqualTo(640);
         assertThat(config.pipeline().features().model()).isEqualTo("mine");
         preset.settings()

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the columns of a list mean. The column of the videos is known by its heading or by its cells, and all others by their headings. */
@@ -59,8 +60,12 @@ final class ListColumns {
                 .flatMap(row -> row.cells().keySet().stream())
                 .distinct()
                 .filter(heading -> !isSetting(heading) && !heading.equals(ListRow.PROMPTS))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
         List<String> named = VIDEOS.stream().filter(all::contains).toList();
+        if (first(named, sample, cell -> !ListPaths.isWebAddress(cell)).isPresent()) {
+            // A folder that is called like its id must not stand in for a missing video.
+            all.remove(ListRow.ID);
+        }
         Predicate<String> video = cell -> ListPaths.looksLikeVideo(paths.withoutLabels(cell));
         // Only the workers need access to the bucket of a video.
         Predicate<String> there = cell -> cell.startsWith("s3://") || paths.exists(paths.withoutLabels(cell));

@@ -150,7 +150,7 @@ final class ManifestReader {
         try {
             String heading = chosen.video(row).orElseThrow(() -> ListColumns.missing(row.where()));
             String cell = row.text(heading).orElseThrow(() -> FlowCutException.badInput(row.where(), "names no video"));
-            video = video(row, paths.withoutLabels(cell));
+            video = video(row, row.cells().size() == 1 ? paths.withoutLabels(cell) : cell);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             String cause = String.valueOf(e.getMessage());

@@ -1,0 +1,45 @@
+package io.flowcut.activities.assembly;
+
+import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.FrameSample;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the frames by which the split finds copies. An assembly needs only labels, so it goes on where the bucket of the videos stays out of reach. */
+final class VideoSamples {
+
+    private static final Logger LOG = LoggerFactory.getLogger(VideoSamples.class);
+
+    /** Attempts that fail first, so that a short outage does not change the split. */
+    private static final int PATIENCE = 2;
+
+    private final Storage storage;
+    private final StepProgress progress;
+    private final StepProgress compared;
+    private boolean unreachable;
+
+    VideoSamples(Storage storage, StepProgress progress) {
+        this.storage = storage;
+        this.progress = progress;
+        compared = progress.tally("videos compared");
+    }
+
+    Optional<FrameSample> of(IndexedVideo video) {
+        compared.finished(0);
+        try {
+            return unreachable ? Optional.empty() : FrameSample.of(storage, video.uri(), video.digest(), progress);
+        } catch (FlowCutException e) {
+            if (e.type() != ErrorType.STORAGE || progress.attempt() <= PATIENCE) {
+                throw e;
+            }
+            LOG.warn("the search for copies ends: {}", e.getMessage());
+            unreachable = true;
+            return Optional.empty();
+        }
+    }
+}
