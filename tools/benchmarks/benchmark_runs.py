@@ -14,7 +14,8 @@ DETR = "facebook/detr-resnet-50"
 SIGLIP = "google/siglip2-base-patch16-224"
 DINOV2 = "facebook/dinov2-small"
 CLASSES = "swan,bicycle,person,car,cow,horse,rope,surfboard,dog,motorbike,pig,gun"
-CUTS = "--set features.model=dinov2-small"
+CUTS = "--preset paper-cpu"
+FLOW_IMAGE = f"{CUTS} --set features.flowImage=true --set ncut.tau=0.35"
 # The sets that are also labelled in each of their copies.
 COPIED = ("davis17", "street", "robots", "nuclei")
 TRAININGS = {"training": "", "short-training": "--set training.steps=1000 --set training.learningRate=0.001"}
@@ -55,9 +56,14 @@ RUNS = {
     "davis17-detector": Run("davis17", "--detector detr-resnet-50 --preset best", (SAM, DETR), reuses="davis17-sam"),
     "davis17-prompts": Run("davis17", downloads=(SAM,), given="prompts"),
     "street-prompts": Run("street", downloads=(SAM,), given="prompts", videos="MOT*"),
-    "cuts": Run("davis17", CUTS, (DINOV2,), videos="[jls]*"),
-    "cuts-appearance": Run("davis17", f"{CUTS} --set ncut.alpha=1", videos="[jls]*", reuses="cuts"),
-    "cuts-motion": Run("davis17", f"{CUTS} --set ncut.alpha=0", videos="[jls]*", reuses="cuts"),
+    "cuts": Run("davis17", CUTS),
+    "cuts-appearance": Run("davis17", f"{CUTS} --set ncut.alpha=1", reuses="cuts"),
+    "cuts-motion": Run("davis17", f"{CUTS} --set ncut.alpha=0", reuses="cuts"),
+    "cuts-flow-image": Run("davis17", FLOW_IMAGE),
+    "cuts-flow-image-alone": Run("davis17", f"{FLOW_IMAGE} --set ncut.alpha=0", reuses="cuts-flow-image"),
+    "cuts-dinov2": Run(
+        "davis17", f"{CUTS} --set features.model=dinov2-small --set features.size=auto --set ncut.tau=0.2", (DINOV2,)
+    ),
     "street-model": Run("street", teacher="street"),
     "street-model-short": Run("street", teacher="street", training="short-training"),
     "street-model-second": Run("street", teacher="street-model-short", training="short-training"),
