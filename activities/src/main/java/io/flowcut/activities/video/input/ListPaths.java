@@ -48,10 +48,12 @@ record ListPaths(FileSystem files, Location list) {
         return cell;
     }
 
-    /** Whether any text names a file or a folder. */
+    /** Whether any text names a file or a folder. A list on a disk is read without any request to S3. */
     boolean exists(String text) {
         try {
-            return files.stat(Location.of(uri("", text))).isPresent();
+            Location place = Location.of(uri("", text));
+            boolean inReach = place.path().isPresent() || list.path().isEmpty();
+            return inReach && files.stat(place).isPresent();
         } catch (FlowCutException e) {
             // A long note is too long for the name of a file.
             if (e.type() == ErrorType.BAD_INPUT || list.path().isPresent()) {
