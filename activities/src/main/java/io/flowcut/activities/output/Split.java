@@ -82,8 +82,11 @@ public final class Split {
                 (group.stream().anyMatch(Video::hasObjects) ? withObjects : empty).add(group);
             }
         }
+        long wanted = Math.round(share * withObjects.size());
         if (withObjects.size() > 1) {
-            long wanted = Math.max(1, Math.min(Math.round(share * withObjects.size()), withObjects.size() - 1));
+            wanted = Math.max(1, Math.min(wanted, withObjects.size() - 1));
+        }
+        if (wanted > 0) {
             withObjects.stream().limit(wanted).forEach(validation::addAll);
             empty.stream().limit(Math.round(share * empty.size())).forEach(validation::addAll);
         }

@@ -78,4 +78,9 @@ class SplitTest {
                                 .toList()))
                 .containsExactly(Collections.min(digests, Comparator.comparing(one -> Sha256.of("7 " + one))));
     }
+
+    @Test
+    void aSingleVideoValidatesWhereHalfOrMoreAreAskedFor() {
+        assertThat(new Split(0.5, 0).validation(List.of(video("a", "a", true)))).containsExactly("a");
+    }
 }

@@ -10,9 +10,11 @@ import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
+import org.apache.commons.lang3.StringUtils;
 import org.bytedeco.ffmpeg.avformat.AVInputFormat;
 import org.bytedeco.ffmpeg.avformat.AVProbeData;
 import org.bytedeco.ffmpeg.global.avformat;
@@ -63,8 +65,15 @@ enum InputKind {
         return kind == OTHER ? ofContent(files, file) : isAnimatedPng(files, file) ? VIDEO : kind;
     }
 
+    /** It does not ask FFmpeg, which a folder of frames would else have to load. */
     static boolean isAnimatedPng(FileSystem files, Location file) {
-        return ending(file.name()).equals("png") && format(head(files, file)).equals("apng");
+        if (!ending(file.name()).equals("png")) {
+            return false;
+        }
+        String head = new String(head(files, file), StandardCharsets.ISO_8859_1);
+        // The chunk that controls an animation has eight bytes, and comes before the pixels.
+        return head.startsWith("PNG", 1)
+                && StringUtils.substringBefore(head, "IDAT").contains("\0\0\0\bacTL");
     }
 
     private static byte[] head(FileSystem files, Location file) {

@@ -87,6 +87,16 @@ final class ListLines {
         }
         String uri = object.path("uri").asText();
         if (object.path("video_id").isTextual() && !uri.isEmpty() && !ListPaths.isWebAddress(uri)) {
+            if (object.hasNonNull(ListRow.FRAMES)
+                    && !object.path(ListRow.FRAMES).isArray()) {
+                faults.accept(FlowCutException.badInput(where, "\"frames\" is not a list of file names"));
+                return;
+            }
+            if (object.hasNonNull(ListRow.FOOTAGE)
+                    && !object.path(ListRow.FOOTAGE).isObject()) {
+                faults.accept(FlowCutException.badInput(where, "\"footage\" is not a JSON object of settings"));
+                return;
+            }
             dropOtherMembers((ObjectNode) object);
         }
         rows.accept(ListRow.ofJson(where, object));

@@ -220,6 +220,8 @@ class InputResolverTest {
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": [1]}",
                 "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": []}",
                 "{\"video_id\": \"a\", \"uri\": \"a\"} x",
+                "{\"video_id\": \"a\", \"uri\": \"a\", \"frames\": \"0.jpg\"}",
+                "{\"video_id\": \"a\", \"uri\": \"a\", \"footage\": \"1:30\"}",
                 "[1, 2]",
                 "not json",
                 "{",
