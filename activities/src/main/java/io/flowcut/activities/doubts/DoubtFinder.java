@@ -23,10 +23,13 @@ import java.util.Optional;
  * Runs the checks that suit the way a video was labelled. It reads the tracks once, and keeps only a few numbers for each frame.
  *
  * @param video the whole video, as its proposers have described it
+ * @param advice sentences about this video, which its most severe doubt gets
  */
-public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, StepProgress progress) {
+public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, List<String> advice, StepProgress progress) {
     /** To be raised when a check or its words change. */
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+
+private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 
     /** The doubts about the finished tracks of all proposers, the most severe first. */
     public List<Doubt> find(ArtifactRef tracks) {
@@ -37,7 +40,7 @@ public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, Ste
         String key = StepKey.of("doubts", VERSION)
                 .input(video.view().digest())
                 .input(tracks)
-                .input(Json.text(List.of(method, seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
+                .input(Json.text(List.of(method, advice, seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
                 .input(ObjectCount.identity(config.fixed().count(), video.view()))
                 .hex();
         return List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, () -> compute(tracks, method)));
@@ -69,13 +72,26 @@ public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, Ste
                 change.finding(frames, progress).ifPresent(findings::add);
             }
         }
-        return findings.stream()
-                .map(finding -> finding.toDoubt(view, method.advice(finding.cause())))
-                .sorted(Doubts.MOST_SEVERE_FIRST)
-                .toArray(Doubt[]::new);
-    }
+        Doubt[] doubts = findings.stream()
+.map(finding -> finding.toDoubt(view, method.advice(finding.cause())))
+.sorted(Doubts.MOST_SEVERE_FIRST)
+.toArray(Doubt[]::new);
+if (doubts.length > 0) {
+doubts[0] = advised(doubts[0], method == Method.MOTION && objects.areMostlySmall());
+}
+return doubts;
+}
 
-    private boolean seeksAllThatMoves() {
+private Doubt advised(Doubt doubt, boolean smallObjects) {
+List<String> sentences = new ArrayList<>(List.of(doubt.advice()));
+sentences.addAll(advice);
+if (smallObjects) {
+sentences.add(FOR_SMALL_OBJECTS);
+}
+return new Doubt(doubt.cause(), doubt.frames(), doubt.severity(), doubt.message(), String.join(". ", sentences));
+}
+
+private boolean seeksAllThatMoves() {
         return config.method().hasOwnMethod() && !config.prediction().named();
     }
 

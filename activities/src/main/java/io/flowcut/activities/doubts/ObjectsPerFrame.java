@@ -22,12 +22,19 @@ final class ObjectsPerFrame {
     private final View view;
     private final int[] objects;
 
-    ObjectsPerFrame(View view) {
+    private long smallMasks;
+
+ObjectsPerFrame(View view) {
         this.view = view;
         objects = new int[view.frames()];
     }
 
-    void add(TrackSummary track) {
+    boolean areMostlySmall() {
+return 2 * smallMasks > IntStream.of(objects).asLongStream().sum();
+}
+
+void add(TrackSummary track) {
+smallMasks += track.small() ? track.length() : 0;
         for (int frame : track.frames()) {
             objects[frame]++;
         }

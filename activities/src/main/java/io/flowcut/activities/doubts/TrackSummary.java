@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
  * @param jumps how often its area changes abruptly from one mask to the next
  * @param unmoved how many of its masks have the place and the area of its middle one
  * @param endsExplained whether it comes from a division, or begins and ends at the border of the view or with the video
+ * @param small whether its middle mask has less than half a percent of the view
  */
-record TrackSummary(int[] frames, double score, int jumps, int unmoved, boolean endsExplained) {
+record TrackSummary(int[] frames, double score, int jumps, int unmoved, boolean endsExplained, boolean small) {
     /** The ratio of two successive areas from which the change is abrupt. */
     private static final double JUMP = 1.3;
 
@@ -52,7 +53,7 @@ record TrackSummary(int[] frames, double score, int jumps, int unmoved, boolean 
         boolean passesThrough = isAtEdge(track.masks().get(0), view)
                 && isAtEdge(track.masks().get(track.masks().size() - 1), view);
         return new TrackSummary(
-                frames.build().toArray(), track.score(), jumps, unmoved, passesThrough || track.parent() != 0);
+                frames.build().toArray(), track.score(), jumps, unmoved, passesThrough || track.parent() != 0, 200 * middle.area() < view.region().area());
     }
 
     private static boolean differ(long area, long other) {

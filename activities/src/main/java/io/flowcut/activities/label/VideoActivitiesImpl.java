@@ -178,16 +178,19 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
-        VideoWork work =
-                VideoWork.of(video.video().view(), video.config(), networks).applicable(host, progress);
+        VideoWork requested = VideoWork.of(video.video().view(), video.config(), networks);
+VideoWork work = requested.applicable(host, progress);
 
         MatchingResult matched = new ProposerMatching(host, video.video(), work, progress).process();
         VideoInfo described = video.video();
         for (Proposer proposer : work.proposers()) {
             described = proposer.describe(described, matched.tracks(), work.keys(), host, progress);
         }
-        described =
-                described.withDoubts(new DoubtFinder(host, described, video.config(), progress).find(matched.tracks()));
-        return described.equals(video.video()) ? matched : matched.with(described);
+        List<String> advice = requested.proposers().stream()
+.filter(proposer -> !work.proposers().contains(proposer))
+.flatMap(proposer -> proposer.advice(work.keys(), host, progress).stream())
+.toList();
+described = described.withDoubts(new DoubtFinder(host, described, video.config(), advice, progress).find(matched.tracks()));
+return described.equals(video.video()) ? matched : matched.with(described);
     }
 }

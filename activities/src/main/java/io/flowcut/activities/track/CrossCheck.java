@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  * stays as it is, unless
  *
  * <ul>
- *   <li>it holds instances of several objects. Those of a large object are its parts, as long as they stay adjacent; or
- *   <li>instances with a higher score cover it.
+ *   <li>it holds instances of several objects. Those of a large object are its parts, as long as they stay adjacent;
+ *   <li>instances with a higher score cover a good part of it. The rest is a shadow or spray; or
+ *   <li>it is weak, and a sure instance is seen at the same time. Motion takes foam and parallax for objects where it misses the real ones.
  * </ul>
  *
  * The instances replace the other tracks, and add the objects and frames that all tracks lack.
@@ -37,17 +38,25 @@ public final class CrossCheck {
     /** Share of their common frames in which parts of one object may fail to be adjacent. */
     private static final double APART = 0.25;
 
-    private final List<Track> instances;
+    /** Share of a track that better instances must cover. */
+private static final double COVERED = 0.25;
+
+/** The scores below which a track is weak, and below which a track of instances is no evidence. */
+private static final double WEAK = 0.4;
+
+private static final double WEAKEST_INSTANCE = 0.35;
+
+private final List<Track> instances;
     private final MasksByFrame<Track> instanceMasks;
     private final MaskSpill spill;
     private final Runnable alive;
 
     /** @param alive run for each mask */
     public CrossCheck(List<Track> instances, MaskSpill spill, Runnable alive) {
-        this.instances = instances;
+        this.instances = instances.stream().filter(track -> track.score() >= WEAKEST_INSTANCE).toList();
         this.spill = spill;
         this.alive = alive;
-        instanceMasks = new MasksByFrame<>(instances, Track::masks);
+        instanceMasks = new MasksByFrame<>(this.instances, Track::masks);
     }
 
     public List<Track> process(List<Track> tracks) {
@@ -63,7 +72,10 @@ public final class CrossCheck {
         List<Track> kept = new ArrayList<>();
         List<Track> overruled = new ArrayList<>();
         for (Track track : tracks) {
-            if (holds(track, scene)) {
+            if (track.score() < WEAK && isBesideSureInstance(track)) {
+continue;
+}
+if (holds(track, scene)) {
                 kept.add(track);
                 continue;
             }
@@ -85,7 +97,18 @@ public final class CrossCheck {
         return new TrackCombination(strong, weak, TrackCombination.Masks.STRONG).process(spill, alive);
     }
 
-    private boolean holds(Track track, long scene) {
+    private boolean isBesideSureInstance(Track track) {
+int frames = 0;
+for (TrackMask mask : track.masks()) {
+if (instanceMasks.at(mask.frame()).stream().anyMatch(seen -> seen.track().score() >= TrackCombination.SURE)) {
+frames++;
+}
+alive.run();
+}
+return 2 * frames > track.masks().size();
+}
+
+private boolean holds(Track track, long scene) {
         // The track's pixels in each instance, by its index, over the frames in which that lies mostly in the track.
         Map<Integer, Long> inside = new TreeMap<>();
         long area = 0;
@@ -106,7 +129,7 @@ public final class CrossCheck {
                         one -> one.getValue() * (instances.get(one.getKey()).score() - track.score()))
                 .sum();
         boolean large = area >= LARGE * scene * track.masks().size();
-        return !(2 * covered > area && lead > 0) && foreign(inside, large) <= FOREIGN * area;
+        return !(covered > COVERED * area && lead > 0) && foreign(inside, large) <= FOREIGN * area;
     }
 
     /** The pixels of other objects than the largest. That may be several instances, one after the other. */

@@ -37,7 +37,7 @@ public final class FlowPath {
     }
 
     /** The flow that leads through several frames, one after the other. */
-    static Optional<FlowField> chain(List<Motion> steps, Function<FlowPair, Optional<FlowField>> direction) {
+    public static Optional<FlowField> chain(List<Motion> steps, Function<FlowPair, Optional<FlowField>> direction) {
         Stream<FlowField> fields =
                 steps.stream().map(Motion::flow).map(direction).flatMap(Optional::stream);
         return fields.reduce((first, next) -> {

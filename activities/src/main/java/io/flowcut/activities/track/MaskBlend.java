@@ -27,7 +27,10 @@ final class MaskBlend {
     /** The distance is taken to change by at most this much from pixel to pixel, so that far from the border most pixels need not be read. */
     private static final double STEEPEST = 3;
 
-    private final Shape from;
+    /** The IoU of boxes from which the flow has led to the second mask. */
+private static final double ARRIVED = 0.3;
+
+private final Shape from;
     private final Shape to;
     private final int width;
     private final int height;
@@ -43,6 +46,11 @@ final class MaskBlend {
     double[][] path(List<Motion> motion, boolean forward) {
         return FlowPath.of(forward ? from.mask : to.mask, motion, width, forward);
     }
+
+/** Whether the flow has followed the background of a small object, so that it does not lead from the first mask to the second. */
+boolean isLostBy(double[] shift) {
+return RigidMask.isSmall(from.mask, width, height) && from.mask.moved(shift[0], shift[1]).box().iou(to.mask.box()) < ARRIVED;
+}
 
     /**
      * @param share of the way from the first mask to the second

@@ -1,5 +1,7 @@
 package io.flowcut.activities.track;
 
+import java.util.Arrays;
+
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.Median;
@@ -15,9 +17,10 @@ import java.util.stream.DoubleStream;
  * so flow is followed in both directions of time, and the appearance decides among neighbours.
  *
  * @param earlier where it was expected one frame earlier
+ * @param course where its own velocity leads
  * @param scale cells of the flow for each pixel
  */
-record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale) implements Footprint {
+record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale, Course course) implements Footprint {
     /** Higher, it separates neighbours better, and loses objects whose light changes. */
     private static final double APPEARANCE_POWER = 3;
 
@@ -30,19 +33,41 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     /** The flow does not see an object whose sides are shorter than this share of the frame's longer side. */
     private static final double TINY = 0.02;
 
-    /** Places in a box at which the flow is read. */
+    /** Up to this share, the flow may follow the background in place of the object, so its own velocity is tried too. */
+private static final double SMALL = 0.07;
+/** The weight of that, so that the flow wins where both fit. */
+private static final double BY_VELOCITY = 0.9;
+
+/** Places in a box at which the flow is read. */
     private static final double SAMPLES = 256;
+
+/**
+ * @param steps key frames since it was seen
+ * @param velocity x and y, in pixels of the image for each step
+ */
+record Course(BoxedMask seen, int steps, double[] velocity) {
+BoxedMask expected() { return seen.moved(steps * velocity[0], steps * velocity[1]); }
+}
 
     /** @param back flow to the frame before */
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back) {
         BoxedMask mask = BoxedMask.of(object.mask());
         double scale = (double) columns / object.mask().width();
-        return new RigidMask(object, mask, moved(mask, back, scale), scale);
+        return new RigidMask(object, mask, moved(mask, back, scale), scale, new Course(mask, 0, new double[2]));
     }
 
     @Override
     public RigidMask carry(Optional<FlowField> forward, Optional<FlowField> back) {
-        return new RigidMask(object, moved(mask, forward, scale), mask, scale);
+        return new RigidMask(object, moved(mask, forward, scale), mask, scale, new Course(course.seen(), course.steps() + 1, course.velocity()));
+    }
+
+    @Override
+    public void follow(Footprint expected) {
+        Course before = ((RigidMask) expected).course;
+        double[] from = centre(before.seen().box());
+        double[] to = centre(mask.box());
+        // Boxes jitter, so the velocity is smoothed.
+        Arrays.setAll(course.velocity(), i -> (before.velocity()[i] + (to[i] - from[i]) / Math.max(1, before.steps())) / 2);
     }
 
     private static BoxedMask moved(BoxedMask mask, Optional<FlowField> flow, double scale) {
@@ -76,7 +101,10 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     public double likeness(Footprint found) {
         RigidMask other = (RigidMask) found;
         double overlap = (overlap(mask, other.mask) + overlap(earlier, other.earlier)) / 2;
-        if (overlap == 0) {
+        if (isSmall(mask, object.mask().width(), object.mask().height())) {
+overlap = Math.max(overlap, BY_VELOCITY * overlap(course.expected(), other.mask));
+}
+if (overlap == 0) {
             return 0;
         }
         double similarity =
@@ -85,7 +113,12 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
         return overlap * Math.pow(similarity, APPEARANCE_POWER) * sameClass;
     }
 
-    /** Whether an object is too small for the flow, in a frame of this size. */
+    /** Whether the flow may miss an object, in a frame of this size. */
+static boolean isSmall(BoxedMask mask, int width, int height) {
+return Math.sqrt((double) mask.box().area()) < SMALL * Math.max(width, height);
+}
+
+/** Whether an object is too small for the flow, in a frame of this size. */
     static boolean isTiny(BoxedMask mask, int width, int height) {
         return Math.max(mask.box().width(), mask.box().height()) < TINY * Math.max(width, height);
     }
@@ -111,7 +144,10 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
 
     @Override
     public double[] centre() {
-        Box box = mask.box();
-        return new double[] {(box.left() + box.width() / 2.0) * scale, (box.top() + box.height() / 2.0) * scale};
+return Arrays.stream(centre(mask.box())).map(pixels -> pixels * scale).toArray();
+}
+
+private static double[] centre(Box box) {
+return new double[] {box.left() + box.width() / 2.0, box.top() + box.height() / 2.0};
     }
 }

@@ -35,10 +35,10 @@ import java.util.stream.Stream;
  */
 public final class TrackCombination {
     /** To be raised whenever the same tracks give others, here or in {@link CrossCheck}. */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
 
     /** Score from which most tracks are right; see the benchmarks. */
-    private static final double SURE = 0.5;
+    static final double SURE = 0.5;
 
     /** How far a pixel may be from the strong mask that gets it, in units of the root of the area that is divided. */
     private static final double REACH = 0.25;
@@ -178,7 +178,7 @@ public final class TrackCombination {
     }
 
     /** Each pixel of a mask goes to the nearest of its parts. */
-    static List<Rle> divide(Rle whole, List<Rle> parts) {
+    public static List<Rle> divide(Rle whole, List<Rle> parts) {
         BoxedMask mask = BoxedMask.of(whole);
         float reach = (float) (REACH * Math.sqrt((double) whole.area()));
         // The edge of the plane counts as a part, so it is kept out of reach.

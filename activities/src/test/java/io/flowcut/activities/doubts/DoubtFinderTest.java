@@ -50,6 +50,7 @@ class DoubtFinderTest {
 
     private ArtifactStore store;
     private VideoInfo video;
+private List<String> advice = List.of();
     private PipelineConfig config = PipelineConfig.DEFAULT;
     private FrameSource images = frame -> image(walker(0), 1, 0);
 
@@ -105,7 +106,7 @@ class DoubtFinderTest {
 
     private List<Doubt> doubts(Track... tracks) {
         Host host = new Host(store, null, null, view -> images);
-        return new DoubtFinder(host, video, config, frames -> {}).find(JsonLines.store(store, List.of(tracks)));
+        return new DoubtFinder(host, video, config, advice, frames -> {}).find(JsonLines.store(store, List.of(tracks)));
     }
 
     private List<String> causes(Track... tracks) {
@@ -275,4 +276,12 @@ class DoubtFinderTest {
         assertThat(rest.severity()).isEqualTo(0.25);
         assertThat(Doubts.outside(doubted, List.of(new FrameRange(0, FRAMES)))).isEmpty();
     }
+
+@Test
+void theAdviceKnowsOfSmallObjectsAndOfWhatAProposerSuggests() {
+assertThat(doubts(track(0, 30, DoubtFinderTest::walker)).get(0).advice()).doesNotContain("small");
+advice = List.of("Try a tripod");
+assertThat(doubts(track(0, 30, frame -> square(30 + 2 * frame, 40, 8))).get(0).advice())
+.contains(". Try a tripod. The objects are small");
+}
 }

@@ -1,5 +1,8 @@
 package io.flowcut.worker.run;
 
+import java.util.function.IntFunction;
+import io.flowcut.activities.base.natives.NativeLibraries;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.image.RgbImage;
@@ -94,7 +97,7 @@ class CrowdRunTest {
     }
 
     @Test
-    void forcedTiledInferenceDividesAGroupThatIsTooSmallForTheGate() throws IOException {
+    void forcedTiledInferenceDividesAGroupThatIsTooSmallForACrowd() throws IOException {
         List<Rle> people = film(3);
         String byMotion = "instances.without=appearance";
 
@@ -111,4 +114,29 @@ class CrowdRunTest {
                 .isNotEmpty()
                 .containsExactlyElementsOf(label("instances.coarseOnly=true"));
     }
+
+@Test
+void aPersonOfThirtyPixelsIsFoundInFullHdBeforeACameraThatPans() throws IOException {
+NativeLibraries.load();
+RgbImage photo = davis("JPEGImages", "hike/00030.jpg");
+Box hiker = new Box(450, 136, 145, 286);
+RgbImage person = photo.cut(hiker).resized(15, 30);
+RgbImage outline = davis("Annotations", "hike/00030.png").cut(hiker).resized(15, 30);
+RgbImage ground = photo.cut(new Box(0, 200, 420, 227)).resized(2000, 1080);
+Path clip = Files.createDirectories(folder.resolve("crowd"));
+IntFunction<Box> place = frame -> new Box(900 + 3 * frame, 500, 15, 30);
+for (int frame = 0; frame < FRAMES; frame++) {
+RgbImage image = ground.cut(new Box(4 * frame, 0, 1920, 1080));
+Box box = place.apply(frame);
+for (int i = 0; i < box.area(); i++) {
+if ((outline.pixels()[3 * i] & 0xff) > 64) {
+int to = (box.top() + i / box.width()) * image.width() + box.left() + i % box.width();
+System.arraycopy(person.pixels(), 3 * i, image.pixels(), 3 * to, 3);
+}
+}
+Pictures.write(image, clip.resolve(FrameSource.numbered(frame) + ".png"));
+}
+
+assertThat(label("fixed.camera=never")).singleElement().matches(mask -> mask.box().iou(place.apply(FRAMES - 1)) > 0.4);
+}
 }

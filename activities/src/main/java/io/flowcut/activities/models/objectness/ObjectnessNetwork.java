@@ -85,9 +85,20 @@ public record ObjectnessNetwork(Network<Graph> network) {
 
     /** The backbone's tokens (images, patches, numbers) of images that are divided into so many patches. */
     public Tensor tokens(List<RgbImage> images, int rows, int columns) {
-        long[] shape = {images.size(), (long) rows * columns, CARD.dimension()};
-        return new Tensor(shape, run(images, rows, columns).get(0).values());
+        return encode(images, rows, columns).tokens();
     }
+
+    /** Both have the shape (images, patches, numbers). */
+    public record Patches(Tensor tokens, Tensor objectness) {}
+
+    public Patches encode(List<RgbImage> images, int rows, int columns) {
+        List<Tensor> outputs = run(images, rows, columns);
+        long patches = (long) rows * columns;
+        return new Patches(
+                new Tensor(new long[] {images.size(), patches, CARD.dimension()}, outputs.get(0).values()),
+                new Tensor(new long[] {images.size(), patches, 1}, outputs.get(1).values()));
+    }
+
 
     /** Tokens, objectness, offsets and descriptors, each (frames, patches, numbers). */
     private List<Tensor> run(List<RgbImage> frames, int rows, int columns) {

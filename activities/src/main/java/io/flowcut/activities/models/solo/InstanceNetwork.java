@@ -1,5 +1,21 @@
 package io.flowcut.activities.models.solo;
 
+import com.google.common.primitives.Floats;
+import java.util.ArrayList;
+
+import com.google.common.primitives.Ints;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.activities.objects.BoxedMask;
+
+
+import org.bytedeco.opencv.opencv_core.Mat;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.flow.Median;
+import java.util.Arrays;
+import io.flowcut.activities.objects.BinaryMask;
+
+import org.bytedeco.opencv.global.opencv_imgproc;
+
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
@@ -21,10 +37,13 @@ public final class InstanceNetwork {
     /** The graph picks its instances from the patches, so it needs at least so many of them. */
     public static final int FEWEST_PATCHES = 100;
 
-    /** Added to the logits of masks. Its pseudo-labels often lack thin limbs, so the head is too unsure of them. */
-    private static final float GENEROSITY = 1;
+    /** An instance with less objectness loses some of its score. The head alone takes shadows for objects. */
+private static final double FULL_OBJECTNESS = 0.5;
 
-    private static final double EPSILON = 1e-5;
+/** Share of a mask below which a separate piece is left out. */
+private static final double SPECK = 0.06;
+
+private static final double EPSILON = 1e-5;
 
     private final ObjectnessNetwork backbone;
     private final Network<Graph> head;
@@ -34,48 +53,70 @@ public final class InstanceNetwork {
         head = runtime.network(ShippedModel.INSTANCES);
     }
 
-    /** How many images {@link #detect} best gets. */
-    public BatchSize batch() {
-        return Detector.batch(backbone.network());
-    }
+    /** The instances of an image that is divided into so many patches: disjoint masks of its size, each with its mean token as embedding. */
+public List<FrameObject> detect(RgbImage image, int rows, int columns, double minScore) {
+int height = rows * SoloHead.PATCH;
+int width = columns * SoloHead.PATCH;
+RgbImage scaled = scaled(image, width, height);
+ObjectnessNetwork.Patches patches = backbone.encode(List.of(scaled), rows, columns);
+normalise(patches.tokens());
+Tensor pixels = new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(scaled), height, width);
+List<Tensor> outputs = head.run(pixels.toString(), graph -> graph.run(List.of(pixels, patches.tokens())));
+MaskLogits logits = new MaskLogits(outputs.get(0), outputs.get(1).values(), height / SoloHead.STRIDE, width / SoloHead.STRIDE);
+widen(logits);
 
-    /**
-     * The instances of each of images that are divided into so many patches: disjoint masks of its size, each with its mean token as
-     * embedding. The backbone takes them together; the head, which is small, takes one at a time.
-     */
-    public List<List<FrameObject>> detect(List<RgbImage> images, int rows, int columns, double minScore) {
-        Tensor tokens = backbone.tokens(images, rows, columns);
-        return IntStream.range(0, images.size())
-                .mapToObj(i -> detect(images.get(i), tokens.item(i), rows, columns, minScore))
-                .toList();
-    }
+// All tokens of a scene have much in common, which says nothing of an object.
+float[] usual = mean(patches.tokens(), background(patches.objectness().values(), rows, columns), rows, columns);
+List<FrameObject> instances = new ArrayList<>();
+for (FrameObject found : logits.masks(0, minScore, image.width(), image.height()).values()) {
+Rle mask = withoutSpecks(found.mask());
+if (mask.area() == 0) {
+continue;
+}
+float[] own = mean(patches.tokens(), mask, rows, columns);
+for (int i = 0; i < own.length; i++) {
+own[i] -= usual[i];
+}
+double share = Math.min(1, mean(patches.objectness(), mask, rows, columns)[0] / FULL_OBJECTNESS);
+instances.add(new FrameObject(mask, share * found.score()).with(null, null, Embedding.of(own)));
+}
+return instances;
+}
 
-    private List<FrameObject> detect(RgbImage image, Tensor tokens, int rows, int columns, double minScore) {
-        normalise(tokens);
-        int height = rows * SoloHead.PATCH;
-        int width = columns * SoloHead.PATCH;
-        RgbImage scaled = image.resized(width, height);
-        Tensor pixels = new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(scaled), height, width);
-        List<Tensor> outputs = head.run(pixels.toString(), graph -> graph.run(List.of(pixels, tokens)));
-        float[] logits = outputs.get(1).values();
-        for (int i = 0; i < logits.length; i++) {
-            logits[i] += GENEROSITY;
-        }
-        float[] usual = mean(tokens, Rle.full(columns, rows), rows, columns);
-        return new MaskLogits(outputs.get(0), logits, height / SoloHead.STRIDE, width / SoloHead.STRIDE)
-                .masks(0, minScore, image.width(), image.height()).values().stream()
-                        .map(object -> {
-                            // All tokens of a scene have much in common, which says nothing of an object.
-                            float[] own = mean(tokens, object.mask(), rows, columns);
-                            for (int i = 0; i < own.length; i++) {
-                                own[i] -= usual[i];
-                            }
-                            return object.with(null, null, Embedding.of(own));
-                        })
-                        .toList();
-    }
+private static RgbImage scaled(RgbImage image, int width, int height) {
+if (width <= image.width()) {
+return image.resized(width, height);
+}
+try (Mat pixels = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3)) {
+PlaneFilter.resize(pixels, width, height, opencv_imgproc.INTER_CUBIC);
+return new RgbImage(width, height, PlaneFilter.bytes(pixels));
+}
+}
 
-    /** Gives each token mean 0 and variance 1, as in training. */
+/** The head's pseudo-labels often lack thin limbs, so its masks are too small, and the more so the lower their score is. */
+private static void widen(MaskLogits masks) {
+int cells = masks.rows() * masks.columns();
+for (int instance = 0; instance < masks.scores().length(1); instance++) {
+float added = Floats.constrainToRange(6.2f - 7 * masks.scores().values()[instance], 0.5f, 3);
+for (int i = instance * cells; i < (instance + 1) * cells; i++) {
+masks.logits()[i] += added;
+}
+}
+}
+
+/** The half of the patches that has less objectness. */
+private static Rle background(float[] objectness, int rows, int columns) {
+double middle = Median.of(IntStream.range(0, objectness.length).mapToDouble(i -> objectness[i]).toArray());
+return Rle.encode(BinaryMask.where(columns, rows, i -> objectness[i] <= middle));
+}
+
+private static Rle withoutSpecks(Rle mask) {
+BoxedMask boxed = BoxedMask.of(mask);
+boxed.inside().forSmallRegions(SPECK * mask.area(), pixel -> boxed.inside().pixels()[pixel] = 0);
+return boxed.inFrame(mask.width(), mask.height());
+}
+
+/** Gives each token mean 0 and variance 1, as in training. */
     private static void normalise(Tensor tokens) {
         float[] values = tokens.values();
         int width = tokens.length(2);

@@ -1,149 +1,208 @@
 package io.flowcut.activities.propose.crowd;
 
-import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.models.detector.Detector;
-import io.flowcut.activities.models.runtime.BatchSize;
-import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.objects.FrameObjects;
-import io.flowcut.activities.objects.KeyFrameCodec;
-import io.flowcut.activities.propose.api.DetectStep;
-import io.flowcut.activities.shots.VideoKeys;
-import io.flowcut.activities.video.FrameSource;
-import io.flowcut.activities.video.Host;
-import io.flowcut.activities.video.WorkingFrames;
-import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.video.Box;
-import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.VideoInfo;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.IntToDoubleFunction;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.NavigableMap;
+import io.flowcut.workflows.config.MatchingConfig;
+import java.util.stream.Stream;
+import io.flowcut.activities.objects.FrameObject;
+import java.util.TreeMap;
+import io.flowcut.workflows.config.InstancesConfig;
+import com.google.common.collect.Maps;
 
+import io.flowcut.activities.propose.crowd.TileLayout.Budget;
+import io.flowcut.activities.propose.crowd.TiledInference.Instances;
 /**
- * Finds the instances that motion misses or merges. The {@link InstanceNetwork} runs on key frames in a {@link TileLayout}, and {@link Resemblance}
- * keeps what looks like the things that move. That is slow and adds little to a few objects, so a sample of each part first has to show a crowd.
+ * Finds the instances that motion misses or merges, in a part of a video. The instance network looks where {@link Candidates} are, at their own
+ * scale, and what it finds says where it looks in the next key frame. {@link Resemblance} keeps what looks like the things that move.
  *
- * @param moving what motion found in each frame of the part
+ * <p>In a crowd it follows all objects. Elsewhere motion outlines the large ones better, so it follows only small ones, and rests while there are none.
  */
-record CrowdFinder(
-        Host host,
-        InstanceNetwork network,
-        VideoKeys keys,
-        FrameRange part,
-        List<List<FrameObject>> moving,
-        StepProgress progress) {
-
+final class CrowdFinder {
+    /** Frames for each one in which objects are counted. */
+    private static final int COUNTING_STEP = 48;
     /** A frame with so many instances is no sign of a crowd: they may be a pair, or the halves of one object. */
     private static final int FEW = 2;
-
-    /** The instances beyond these that the frames of a sample must have together. A single one is often a mistake. */
+    /** The instances beyond these that the counted frames must have together. A single one is often a mistake. */
     private static final int SURPLUS = 2;
 
-    /** Frames between the empty key frames of the other parts, which end the tracks of their neighbours. */
-    private static final int IDLE_STEP = 8;
+    /** The patches of a frame that is counted or searched, and those of a key frame for each frame of its step. */
+    private static final int SAMPLE_PATCHES = 600;
 
-    private static final KeyFrameCodec CODEC = new KeyFrameCodec();
+    private static final int PATCHES_PER_FRAME = 260;
+    /** A longer step gets no more patches, so that a high frame rate costs no more. */
+    private static final int LONGEST_PAID_STEP = 5;
+    /** The factor of the budget where most targets are small, since they cannot share coarse patches. */
+    private static final double FOR_SMALL = 1.6;
 
-    /** Weaker instances continue no track. */
-    private static final double WEAKEST = 0.25;
+    /** The new candidates of one kind that a frame gets, and the masks and regions that it gets in a crowd. */
+    private static final int NEW = 2;
 
-    /** The record of each frame. */
-    List<byte[]> process(IntToDoubleFunction seconds) {
-        VideoInfo video = WorkingFrames.of(keys.video());
-        double duration = seconds.applyAsDouble(part.end() - 1) - seconds.applyAsDouble(part.first());
-        double rate = duration > 0 ? (part.size() - 1) / duration : 0;
-        boolean always = keys.config().instances().alwaysTiled();
-        Map<Integer, FrameObjects> found = TileLayout.of(moving, video.width(), video.height(), rate)
-                .filter(layout -> always || isCrowd(find(layout.sampleOf(part.size()), video)))
-                .map(layout -> find(layout, video))
-                .orElseGet(() -> idle(video));
-        return IntStream.range(part.first(), part.end())
-                .mapToObj(frame -> CODEC.encode(Optional.ofNullable(found.get(frame))))
-                .toList();
+    private static final int NEW_IN_CROWD = 8;
+
+    /** The scores from which an instance is looked for in the next key frame, and from which it is sure. */
+    private static final double FOLLOWED = 0.4;
+
+    private static final double SURE = 0.5;
+
+    /** The IoU of boxes from which an instance is one that was expected. */
+    private static final double EXPECTED = 0.1;
+
+    private final Candidates candidates;
+    private final TiledInference network;
+    private final InstancesConfig config;
+    private final Resemblance resemblance = new Resemblance();
+    /** The frames from one key frame to the next: for small objects, and in a crowd. */
+    private final int smallStep;
+
+    private final int crowdStep;
+    /** The frames over which a small mover is seen to move. It is a multiple of their step, so that no other images are needed. */
+private final int moverGap;
+/** Frames for each one that is searched for small objects. */
+    private final int searchStep;
+
+    private final NavigableMap<Integer, List<FrameObject>> found = new TreeMap<>();
+    /** The last key frame that was looked at, its instances that are followed, and the sure ones of the one before that it lacked. */
+    private int last;
+
+    private List<FrameObject> followed = List.of();
+    private List<FrameObject> missed = List.of();
+
+    CrowdFinder(Candidates candidates, TiledInference network, InstancesConfig config) {
+        this.candidates = candidates;
+        this.network = network;
+        this.config = config;
+        smallStep = candidates.framesIn(0.11, 1, 6);
+        moverGap = Math.max(smallStep, candidates.framesIn(0.14, 1, 2));
+crowdStep = candidates.framesIn(0.17, 3, 10);
+        searchStep = candidates.framesIn(0.6, 8, 32);
     }
 
-    private Map<Integer, FrameObjects> idle(VideoInfo video) {
-        Map<Integer, FrameObjects> empty = new HashMap<>();
-        for (int frame = part.first(); frame < part.end(); frame += IDLE_STEP) {
-            empty.put(frame, new FrameObjects(frame, video.width(), video.height(), List.of()));
+    /** The instances of each key frame, with their final scores; to be called once. */
+    Map<Integer, List<FrameObject>> process() {
+        // Counting also gives the first examples of the scene's objects.
+        if (isCrowd() || config.alwaysTiled()) {
+            followCrowd();
+        } else {
+            followSmall(searchForSmall());
         }
-        return empty;
-    }
-
-    private static boolean isCrowd(Map<Integer, FrameObjects> sample) {
-        int surplus = 0;
-        for (FrameObjects frame : sample.values()) {
-            FrameObjects strong = frame.from(MatchingConfig.DEFAULT.minMaskScore());
-            surplus += Math.max(0, strong.objects().size() - FEW);
-        }
-        return surplus >= SURPLUS;
-    }
-
-    /** The instances of each key frame, with their final scores. */
-    private Map<Integer, FrameObjects> find(TileLayout layout, VideoInfo video) {
-        Resemblance resemblance = new Resemblance();
-        Map<Integer, List<FrameObject>> wanted = new HashMap<>();
-        for (FrameObjects key : detect(layout, video)) {
-            List<FrameObject> enlarged = moving.get(key.frame() - part.first()).stream()
-                    .map(one -> one.resized(video.width(), video.height()))
-                    .toList();
-            List<FrameObject> confirmed = key.objects().stream()
-                    .filter(one -> Resemblance.isConfirmed(one, enlarged))
-                    .toList();
-            confirmed.forEach(resemblance::confirm);
-            wanted.put(key.frame(), keys.config().instances().movingOnly() ? confirmed : key.objects());
-        }
-        Map<Integer, FrameObjects> found = new HashMap<>();
-        wanted.forEach((frame, instances) -> {
-            List<FrameObject> rated = instances.stream().map(resemblance::rate).toList();
-            found.put(frame, new FrameObjects(frame, video.width(), video.height(), rated).from(WEAKEST));
-        });
+        found.replaceAll((frame, instances) -> ratedFrom(TiledInference.WEAKEST, instances).stream().map(resemblance::rate).toList());
+        MergedInstances.divide(found, candidates);
         return found;
     }
 
-    private List<FrameObjects> detect(TileLayout layout, VideoInfo video) {
-        FrameSource source = host.videos().apply(keys.video());
-        List<FrameObjects> found = new ArrayList<>();
-        // Each batch has one key frame, so that these are computed side by side.
-        DetectStep.Frames frames =
-                new DetectStep.Frames(source, part.first(), t -> layout.isKeyFrame(t, part.size()), layout.step());
-        // The image, its window, the owner of each pixel and the network's buffers.
-        long bytes = (14L * video.width() * video.height() + (64 << 20)) / layout.step();
-        try (DetectStep step = new DetectStep(frames, new InWindow(network, layout), 1, bytes)) {
-            Consumer<byte[]> keep = record -> CODEC.decode(record).ifPresent(found::add);
-            host.runner().runParts(step, part.size(), progress.attempt(), keep, () -> progress.finished(0));
+    private boolean isCrowd() {
+        List<List<FrameObject>> sample = new ArrayList<>();
+        for (int frame : sample(COUNTING_STEP, 1).map(candidates::nearestWithObjectness).toArray()) {
+            FrameCandidates here = candidates.at(frame, moverGap);
+            Targets targets = targets(List.of()).add(here.coarse(), NEW_IN_CROWD);
+            sample.add(look(here, targets, new Budget(SAMPLE_PATCHES, SAMPLE_PATCHES)).whole());
         }
-        return found;
+        return sample.stream()
+            .map(instances -> ratedFrom(FOLLOWED, instances))
+            .mapToInt(instances -> Math.max(0, instances.size() - FEW))
+            .sum() >= SURPLUS;
     }
 
-    private record InWindow(InstanceNetwork network, TileLayout layout) implements Detector {
-        @Override
-        public List<List<FrameObject>> detectAll(List<RgbImage> images) {
-            Box window = layout.window();
-            RgbImage first = images.get(0);
-            UnaryOperator<FrameObject> inFrame =
-                    one -> one.with(one.mask().placed(window.left(), window.top(), first.width(), first.height()));
-            List<RgbImage> windows =
-                    images.stream().map(image -> image.cut(window)).toList();
-            return network.detect(windows, layout.rows(), layout.columns(), WEAKEST).stream()
-                    .map(objects -> objects.stream().map(inFrame).toList())
-                    .toList();
+    /** The small moving objects in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */
+    private NavigableMap<Integer, List<FrameObject>> searchForSmall() {
+        NavigableMap<Integer, List<FrameObject>> seen = new TreeMap<>();
+        for (int frame : sample(searchStep, 3).toArray()) {
+            FrameCandidates here = candidates.at(frame, moverGap);
+            Targets targets = targets(List.of()).add(here.separateMovers(), NEW).add(small(here.moving()), 1);
+            seen.put(frame, look(here, targets, new Budget(SAMPLE_PATCHES, 0)).whole().stream()
+                .filter(one -> one.score() >= SURE && here.isSmallAndSeparate(one) && here.moves(one))
+                .toList());
         }
+        seen.values().removeIf(List::isEmpty);
+        int near = 5 * searchStep / 2;
+        return new TreeMap<>(Maps.filterKeys(seen, frame -> seen.subMap(frame - near, frame + near + 1).size() > 1));
+    }
 
-        @Override
-        public BatchSize batch() {
-            return network.batch();
+    private void followCrowd() {
+        for (int frame : keyFrames(crowdStep)) {
+            FrameCandidates here = candidates.at(frame, crowdStep);
+            Targets targets = targets(expectedIn(frame)).add(here.separateMovers(), 1).add(here.coarse(), NEW_IN_CROWD);
+            int usual = patches(crowdStep, 1);
+            Budget budget = targets.areMostlySmall() ? new Budget(patches(crowdStep, FOR_SMALL), 0) : new Budget(usual, usual);
+            keep(frame, here, look(here, targets, budget), any -> true);
         }
+    }
 
-        @Override
-        public void close() {}
+    private void followSmall(NavigableMap<Integer, List<FrameObject>> seen) {
+        for (int frame : keyFrames(smallStep)) {
+            if (followed.isEmpty() && missed.isEmpty() && seen.subMap(frame, frame + 2 * searchStep).isEmpty()) {
+                found.put(frame, List.of());
+                continue;
+            }
+            FrameCandidates here = candidates.at(frame, moverGap);
+            List<FrameObject> expected = expectedIn(frame);
+            // Where the camera follows an object that the flow does not see, the object stays in its place.
+            expected.addAll(followed);
+            Targets targets = targets(expected);
+            seen.subMap(frame, frame + searchStep / 2).forEach((soon, objects) -> targets.add(candidates.carry(objects, soon, frame), NEW));
+            targets.add(here.separateMovers(), followed.isEmpty() ? NEW : 1);
+            if (frame == 0 || candidates.nearestWithObjectness(frame) != candidates.nearestWithObjectness(last)) {
+                targets.add(small(here.coarse()), NEW);
+            }
+            Predicate<FrameObject> goesOn = one -> FrameCandidates.isSmall(one)
+                && expected.stream().anyMatch(other -> other.mask().box().iou(one.mask().box()) > EXPECTED);
+            keep(frame, here, look(here, targets, new Budget(patches(smallStep, FOR_SMALL), 0)), goesOn.or(here::isSmallAndSeparate));
+        }
+    }
+
+    private List<FrameObject> expectedIn(int frame) {
+        List<FrameObject> expected = new ArrayList<>(candidates.carry(followed, last, frame));
+        expected.addAll(candidates.carry(missed, last, frame));
+        return expected;
+    }
+
+    private Instances look(FrameCandidates here, Targets targets, Budget budget) {
+        Instances seen = network.process(here.image(), new TileLayout(candidates.size()).cover(targets.boxes(), budget));
+        List<FrameObject> whole = here.complete(seen.whole(), targets.expected());
+        whole.stream().filter(here::moves).forEach(resemblance::confirm);
+        return new Instances(whole, seen.truncated());
+    }
+
+    /** A truncated instance is only followed, so that the next tile has all of it. */
+    private void keep(int frame, FrameCandidates here, Instances seen, Predicate<FrameObject> wanted) {
+        found.put(frame, seen.whole().stream().filter(wanted).filter(one -> !config.movingOnly() || here.moves(one)).toList());
+        List<FrameObject> sure = candidates.carry(ratedFrom(SURE, followed), last, frame);
+        followed = ratedFrom(FOLLOWED, Stream.concat(seen.whole().stream(), seen.truncated().stream()).filter(wanted).toList());
+        missed = sure.stream().filter(Predicate.not(targets(followed)::covers)).toList();
+        last = frame;
+    }
+
+    /** The instances whose final score, by the examples so far, is at least this high. */
+    private List<FrameObject> ratedFrom(double score, List<FrameObject> instances) {
+        return instances.stream().filter(one -> resemblance.rate(one).score() >= score).toList();
+    }
+
+    private Targets targets(List<FrameObject> expected) {
+        return new Targets(candidates.size(), expected);
+    }
+
+    private static List<FrameObject> small(List<FrameObject> objects) {
+        return objects.stream().filter(FrameCandidates::isSmall).toList();
+    }
+
+    private static int patches(int step, double factor) {
+        return (int) (factor * PATCHES_PER_FRAME * Math.min(step, LONGEST_PAID_STEP));
+    }
+
+    /** The first frame comes twice, since the first look only tells the scale of its objects. */
+    private int[] keyFrames(int step) {
+        int frames = candidates.frames();
+        return IntStream.concat(IntStream.of(0), IntStream.range(0, frames).filter(t -> t % step == 0 || t == frames - 1)).toArray();
+    }
+
+    /** At least so many frames, evenly spread and about a step apart. */
+    private IntStream sample(int step, int least) {
+        int frames = candidates.frames();
+        int count = Math.max(least, Math.round((float) frames / step));
+        return IntStream.range(0, count).map(i -> (2 * i + 1) * frames / (2 * count)).distinct();
     }
 }

@@ -1,5 +1,11 @@
 package io.flowcut.activities.propose.crowd;
 
+
+import io.flowcut.activities.objects.FrameObjects;
+import java.util.Map;
+import java.util.Optional;
+import io.flowcut.activities.image.FrameSize;
+
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
@@ -31,11 +37,11 @@ import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Proposes what the shipped instance network finds in crowds, where motion misses and merges objects. */
+/** Proposes what the shipped instance network finds where motion misses and merges objects: small ones, and crowds. */
 public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
-    private static final int VERSION = 8;
+    private static final int VERSION = 9;
 
     /** @param other makes the proposer whose objects it adds to */
     public static Factory beside(Factory other) {
@@ -86,7 +92,7 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
     /** Stores the objects of each key frame. It goes on at the first chunk that is missing. */
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
         List<Integer> shots = new Shots(host.store(), keys).starts();
-        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
+        
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             PartWriter writer = new PartWriter(host.store(), keys.chunks(), chunk -> key(keys, chunk), shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
@@ -99,9 +105,20 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
                     }
                 }
                 searched.finished(0);
-                writer.add(new CrowdFinder(host, network, keys, part, moving, searched).process(seconds));
+                try (Candidates candidates = new Candidates(host, keys, part, moving)) {
+TiledInference inference = new TiledInference(network, host.runner(), searched);
+writer.add(records(new CrowdFinder(candidates, inference, config.instances()).process(), part, candidates.size()));
+}
             }
             return StepStats.timed(Shots.STEP, time.seconds());
         }
     }
+
+/** @param found by key frames, which count from the first of the part */
+private static List<byte[]> records(Map<Integer, List<FrameObject>> found, FrameRange part, FrameSize size) {
+return IntStream.range(0, part.size())
+.mapToObj(t -> Optional.ofNullable(found.get(t)).map(objects -> new FrameObjects(part.first() + t, size.width(), size.height(), objects)))
+.map(new KeyFrameCodec()::encode)
+.toList();
+}
 }

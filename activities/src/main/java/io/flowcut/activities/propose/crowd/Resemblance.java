@@ -31,15 +31,7 @@ final class Resemblance {
 
     private final List<Embedding> examples = new ArrayList<>();
 
-    /** Whether most of an instance lies in masks of motion, which may be on another grid. */
-    static boolean isConfirmed(FrameObject instance, List<FrameObject> moving) {
-        Rle mask = instance.mask();
-        long shared = 0;
-        for (FrameObject one : moving) {
-            shared += Rle.intersection(mask, one.mask().resized(mask.width(), mask.height()));
-        }
-        return 2 * shared > mask.area();
-    }
+
 
     void confirm(FrameObject instance) {
         if (instance.score() >= EXAMPLE) {

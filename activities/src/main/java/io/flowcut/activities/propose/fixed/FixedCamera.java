@@ -1,5 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.models.solo.InstanceNetwork;
+
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StepKey;
@@ -23,9 +25,9 @@ import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 
 /** Chooses the shots of a video that get background subtraction, and keeps what is known of each in the store. */
-record FixedCamera(VideoKeys keys, Host host, StepProgress progress) {
+record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgress progress) {
     /** Part of the keys of stored verdicts and scenes. */
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     /** A shot with less of both is over before its objects have left their places, so its background is never seen. */
     private static final double BRIEF_SECONDS = 0.5;
@@ -46,12 +48,32 @@ record FixedCamera(VideoKeys keys, Host host, StepProgress progress) {
                 host.store(), key.input(starts.toString()).hex(), FrameRange[].class, choose));
     }
 
-    boolean suits(FrameRange shot) {
-        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
-        double duration = seconds.applyAsDouble(shot.end() - 1) - seconds.applyAsDouble(shot.first());
-        return (duration >= BRIEF_SECONDS || shot.size() >= BRIEF_FRAMES)
-                && verdict(shot).suits();
-    }
+boolean suits(FrameRange shot) {
+if (isBrief(shot)) {
+return false;
+}
+Verdict verdict = verdict(shot);
+return verdict.suits() || (verdict.isClose() && isConfirmed(shot));
+}
+
+/** Whether subtraction is worth a try by the user, even if it does not suit the shot. */
+boolean nearlySuits(FrameRange shot) {
+return !isBrief(shot) && verdict(shot).mayWork();
+}
+
+private boolean isBrief(FrameRange shot) {
+IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
+double duration = seconds.applyAsDouble(shot.end() - 1) - seconds.applyAsDouble(shot.first());
+return duration < BRIEF_SECONDS && shot.size() < BRIEF_FRAMES;
+}
+
+private boolean isConfirmed(FrameRange shot) {
+return StoredJson.computeIfAbsent(host.store(), key("second opinion", shot), Boolean.class, () -> {
+Scene scene = scene(shot);
+return look((size, read) -> new SecondOpinion(network).favoursSubtraction(scene, shot, read));
+});
+}
+
 
     /** It is stored, so that each shot is judged once. */
     Verdict verdict(FrameRange shot) {
@@ -67,7 +89,7 @@ record FixedCamera(VideoKeys keys, Host host, StepProgress progress) {
     /** The scene is large, so it is kept only where it will be needed. */
     private Verdict judge(FrameRange shot) {
         Scene scene = look((size, read) -> Scene.of(shot, size, read));
-        if (scene.verdict().suits()) {
+        if (scene.verdict().isClose()) {
             StoredJson.keep(host.store(), key("scene", shot), scene);
         }
         return scene.verdict();

@@ -1,5 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.models.solo.InstanceNetwork;
+
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
@@ -19,7 +21,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /** Stores the objects of one part of a video: for each frame, final masks of the view's size with their embeddings. No part waits for another. */
-record FixedFinder(Host host, VideoKeys keys) {
+record FixedFinder(Host host, VideoKeys keys, InstanceNetwork network) {
     static final String STEP = "background";
 
     /** Part of the keys of what it stores. */
@@ -36,7 +38,7 @@ record FixedFinder(Host host, VideoKeys keys) {
     StepStats process(StepKey key, FrameRange part, StepProgress progress) {
         long pixels =
                 Math.min(MOST_PIXELS, (long) keys.video().width() * keys.video().height());
-        FixedCamera camera = new FixedCamera(keys, host, progress);
+        FixedCamera camera = new FixedCamera(keys, host, network, progress);
         return host.runner()
                 .runWhole(
                         key,

@@ -1,5 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.models.solo.InstanceNetwork;
+
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
@@ -27,11 +29,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
-public record FixedProposer(PipelineConfig config) implements Proposer {
+public record FixedProposer(PipelineConfig config, InstanceNetwork network) implements Proposer {
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         RequestedMethod method = config.method();
         boolean wanted = method.has(RequestedMethod.Proposer.FIXED) || method.choosesForEachShot();
-        return wanted ? Optional.of(new FixedProposer(config)) : Optional.empty();
+        return wanted ? Optional.of(new FixedProposer(config, networks.instances())) : Optional.empty();
     }
 
     @Override
@@ -43,11 +45,11 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
     public List<Stage> stages() {
         Stage.Results results = (keys, part) -> List.of(key(keys, part));
         Stage.Work find =
-                (keys, part, host, progress) -> new FixedFinder(host, keys).process(key(keys, part), part, progress);
+                (keys, part, host, progress) -> new FixedFinder(host, keys, network).process(key(keys, part), part, progress);
         Stage subtraction = Stage.of(FixedFinder.STEP, Scope.PART, TaskQueues.CPU, results, find)
                 .reading(config.fixed());
         Stage sampling = Stage.of(
-                RequestedMethod.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), FixedProposer::sample);
+                RequestedMethod.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), this::sample);
         // Where it chooses its shots, that has stored their scenes.
         return config.fixed().forced() ? List.of(sampling, subtraction) : List.of(subtraction);
     }
@@ -85,21 +87,21 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
         return config.fixed().forced()
                 ? new Role.Leads()
                 : new Role.TakesShots(
-                        (keys, host, progress) -> new FixedCamera(keys, host, progress).chosen(), this::alone);
+                        (keys, host, progress) -> new FixedCamera(keys, host, network, progress).chosen(), this::alone);
     }
 
     /** Prompts need flow, so a video that has some is decided shot by shot. */
     private Optional<PipelineConfig> alone(VideoKeys keys, Host host, StepProgress progress) {
-        boolean suits = !config.prompts().given() && new FixedCamera(keys, host, progress).suits(keys.wholeVideo());
+        boolean suits = !config.prompts().given() && new FixedCamera(keys, host, network, progress).suits(keys.wholeVideo());
         return suits ? Optional.of(config.with(FixedConfig.WHOLE_VIDEO)) : Optional.empty();
     }
 
     @Override
     public VideoInfo describe(VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
-        FixedCamera camera = new FixedCamera(keys, host, progress);
+        FixedCamera camera = new FixedCamera(keys, host, network, progress);
         List<FrameRange> shots = camera.chosen();
         VideoInfo described = video.withFixedCamera(Shots.inWholeVideo(shots, video, host.store()));
-        if (shots.stream().map(camera::verdict).allMatch(Verdict::isSteady)) {
+        if (shots.stream().allMatch(shot -> camera.verdict(shot).isSteady() || camera.suits(shot))) {
             return described;
         }
         return described.withWarning(
@@ -107,10 +109,17 @@ public record FixedProposer(PipelineConfig config) implements Proposer {
                         + " leave out --count and fixed.camera; if the background moves, exclude it with --region or --ignore");
     }
 
-    /** Stores the scenes before the parts begin, each of which would else sample its whole shot. */
-    private static StepStats sample(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
+    @Override
+public Optional<String> advice(VideoKeys keys, Host host, StepProgress progress) {
+return !config.fixed().forced() && new FixedCamera(keys, host, network, progress).nearlySuits(keys.wholeVideo())
+? Optional.of("The camera seems to be fixed, so try --set fixed.camera=always first")
+: Optional.empty();
+}
+
+/** Stores the scenes before the parts begin, each of which would else sample its whole shot. */
+    private StepStats sample(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            FixedCamera camera = new FixedCamera(keys, host, progress);
+            FixedCamera camera = new FixedCamera(keys, host, network, progress);
             camera.chosen().forEach(camera::scene);
             return StepStats.timed(Shots.STEP, time.seconds());
         }

@@ -29,7 +29,10 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     private static final double MOST_UNSTEADINESS = 0.19;
     private static final double MOST_TURNOVER = 0.05;
 
-    /** That fewer objects stay for a whole shot says nothing. */
+    /** The factor by which a close verdict may miss these limits. */
+private static final double CLOSE = 1.75;
+
+/** That fewer objects stay for a whole shot says nothing. */
     private static final int FEWEST_OF_POPULATION = 3;
 
     /** Compression alone changes the edges of a still image by nearly so many times the least difference that counts. */
@@ -90,7 +93,18 @@ record Verdict(double objects, double explained, double clutter, double mixture,
         return isSteady() && (mixture < MOST_MIXTURE || unsteadiness < MOST_UNSTEADINESS || population);
     }
 
-    /** Whether objects explain the change before a quiet background, so that subtraction can work at all. */
+    /** Whether it suits, or would with wider limits. */
+@JsonIgnore
+boolean isClose() {
+return new Verdict(objects, 1 - (1 - explained) / CLOSE, clutter / CLOSE, mixture / CLOSE, unsteadiness / CLOSE, turnover / CLOSE).suits();
+}
+
+/** Whether subtraction can work at all. */
+boolean mayWork() {
+return isSteady() || isClose();
+}
+
+/** Whether objects explain the change before a quiet background. */
     @JsonIgnore
     boolean isSteady() {
         return explained > LEAST_EXPLAINED && clutter < MOST_CLUTTER;

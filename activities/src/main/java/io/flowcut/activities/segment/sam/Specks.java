@@ -19,7 +19,7 @@ final class Specks {
     private Specks() {}
 
     static void remove(BinaryMask mask) {
-        forSmallRegions(mask, SPECK * mask.area(), pixel -> mask.pixels()[pixel] = 0);
+        mask.forSmallRegions(SPECK * mask.area(), pixel -> mask.pixels()[pixel] = 0);
     }
 
     /** A mask without the parts that are thinner than twice the radius, and without pieces that are small beside the rest. */
@@ -45,7 +45,7 @@ final class Specks {
             inside[i] = away[place.applyAsInt(i)] <= radius + 1 ? inside[i] : 0;
         }
         box.paste(inside, mask.pixels(), mask.width());
-        forSmallRegions(mask, PIECE * mask.area(), pixel -> mask.pixels()[pixel] = 0);
+        mask.forSmallRegions(PIECE * mask.area(), pixel -> mask.pixels()[pixel] = 0);
         return Rle.encode(mask);
     }
 
@@ -57,21 +57,8 @@ final class Specks {
         for (int pixel = 0; pixel < holes.pixels().length; pixel++) {
             holes.pixels()[pixel] ^= mask.pixels()[pixel];
         }
-        forSmallRegions(holes, SPECK * mask.area(), visitor);
+        holes.forSmallRegions(SPECK * mask.area(), visitor);
     }
 
-    private static void forSmallRegions(BinaryMask mask, double small, IntConsumer visitor) {
-        mask.box().ifPresent(box -> {
-            int[] regions = PlaneFilter.regions(mask.cut(box).pixels(), box.width(), box.height());
-            int[] areas = new int[regions.length + 1];
-            for (int region : regions) {
-                areas[region]++;
-            }
-            for (int i = 0; i < regions.length; i++) {
-                if (regions[i] > 0 && areas[regions[i]] < small) {
-                    visitor.accept((box.top() + i / box.width()) * mask.width() + box.left() + i % box.width());
-                }
-            }
-        });
-    }
+
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class InstanceNetworkTest {
     /** The same frame four times, so that nothing but their places tells the objects apart. */
     @Test
-    void fourSmallCopiesOfASubjectAreFourInstancesAloneAndInABatch() {
+    void fourSmallCopiesOfASubjectAreFourInstances() {
         NativeLibraries.load();
         byte[] small = PlaneFilter.pixels(
                 Pictures.read(Golden.shared().resolve("data/davis/JPEGImages/480p/hike/00030.jpg")), 320, 180);
@@ -27,18 +27,12 @@ class InstanceNetworkTest {
         }
         InstanceNetwork network = new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS);
         RgbImage image = new RgbImage(640, 360, four);
-        List<FrameObject> found = network.detect(List.of(image), 22, 40, 0.5).get(0);
+        List<FrameObject> found = network.detect(image, 22, 40, 0.5);
         assertThat(found)
                 .extracting(one ->
                         one.mask().box().left() / 320 + 2 * (one.mask().box().top() / 180))
                 .containsExactlyInAnyOrder(0, 1, 2, 3);
+assertThat(network.detect(new RgbImage(640, 360, new byte[four.length]), 22, 40, 0.5)).isEmpty();
 
-        // The scale of the 8-bit products is that of the whole batch, so the masks may differ by a few pixels.
-        List<List<FrameObject>> together =
-                network.detect(List.of(new RgbImage(640, 360, new byte[four.length]), image), 22, 40, 0.5);
-        assertThat(together.get(0)).isEmpty();
-        assertThat(together.get(1))
-                .hasSize(4)
-                .allMatch(one -> found.stream().anyMatch(alone -> alone.mask().iou(one.mask()) > 0.95));
-    }
+        }
 }

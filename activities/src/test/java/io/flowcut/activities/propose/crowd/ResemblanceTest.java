@@ -36,10 +36,5 @@ class ResemblanceTest {
         assertThat(new Resemblance().rate(instance(0, 1, 0)).score()).isZero();
     }
 
-    @Test
-    void motionOnACoarserGridConfirmsWhatItCovers() {
-        List<FrameObject> moving = List.of(new FrameObject(Rle.full(3, 1).placed(0, 0, 10, 1), 0.9));
-        assertThat(Resemblance.isConfirmed(instance(10, 1), moving)).isTrue();
-        assertThat(Resemblance.isConfirmed(instance(27, 1), moving)).isFalse();
-    }
+
 }

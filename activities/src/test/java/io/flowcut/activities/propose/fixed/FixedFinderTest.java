@@ -1,5 +1,8 @@
 package io.flowcut.activities.propose.fixed;
 
+import io.flowcut.activities.models.solo.InstanceNetwork;
+import io.flowcut.activities.testing.Runtimes;
+
 import static io.flowcut.activities.propose.fixed.Arena.Animal.dark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -73,7 +76,7 @@ class FixedFinderTest {
             public void close() {}
         };
         try (FrameWorkers workers = new FrameWorkers(1, 1 << 30)) {
-            return new FixedFinder(new Host(store, null, new FrameRunner(workers), video -> source), KEYS)
+            return new FixedFinder(new Host(store, null, new FrameRunner(workers), video -> source), KEYS, new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS))
                     .process(key(part), part, progress);
         }
     }
