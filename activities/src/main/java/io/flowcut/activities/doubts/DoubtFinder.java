@@ -25,11 +25,12 @@ import java.util.Optional;
  * @param video the whole video, as its proposers have described it
  * @param advice sentences about this video, which its most severe doubt gets
  */
-public record DoubtFinder(Host host, VideoInfo video, PipelineConfig config, List<String> advice, StepProgress progress) {
+public record DoubtFinder(
+        Host host, VideoInfo video, PipelineConfig config, List<String> advice, StepProgress progress) {
     /** To be raised when a check or its words change. */
     private static final int VERSION = 3;
 
-private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
+    private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 
     /** The doubts about the finished tracks of all proposers, the most severe first. */
     public List<Doubt> find(ArtifactRef tracks) {
@@ -73,25 +74,26 @@ private static final String FOR_SMALL_OBJECTS = "The objects are small, and --re
             }
         }
         Doubt[] doubts = findings.stream()
-.map(finding -> finding.toDoubt(view, method.advice(finding.cause())))
-.sorted(Doubts.MOST_SEVERE_FIRST)
-.toArray(Doubt[]::new);
-if (doubts.length > 0) {
-doubts[0] = advised(doubts[0], method == Method.MOTION && objects.areMostlySmall());
-}
-return doubts;
-}
+                .map(finding -> finding.toDoubt(view, method.advice(finding.cause())))
+                .sorted(Doubts.MOST_SEVERE_FIRST)
+                .toArray(Doubt[]::new);
+        if (doubts.length > 0) {
+            doubts[0] = advised(doubts[0], method == Method.MOTION && objects.areMostlySmall());
+        }
+        return doubts;
+    }
 
-private Doubt advised(Doubt doubt, boolean smallObjects) {
-List<String> sentences = new ArrayList<>(List.of(doubt.advice()));
-sentences.addAll(advice);
-if (smallObjects) {
-sentences.add(FOR_SMALL_OBJECTS);
-}
-return new Doubt(doubt.cause(), doubt.frames(), doubt.severity(), doubt.message(), String.join(". ", sentences));
-}
+    private Doubt advised(Doubt doubt, boolean smallObjects) {
+        List<String> sentences = new ArrayList<>(List.of(doubt.advice()));
+        sentences.addAll(advice);
+        if (smallObjects) {
+            sentences.add(FOR_SMALL_OBJECTS);
+        }
+        return new Doubt(
+                doubt.cause(), doubt.frames(), doubt.severity(), doubt.message(), String.join(". ", sentences));
+    }
 
-private boolean seeksAllThatMoves() {
+    private boolean seeksAllThatMoves() {
         return config.method().hasOwnMethod() && !config.prediction().named();
     }
 

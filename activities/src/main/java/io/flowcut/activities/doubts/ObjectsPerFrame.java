@@ -24,17 +24,17 @@ final class ObjectsPerFrame {
 
     private long smallMasks;
 
-ObjectsPerFrame(View view) {
+    ObjectsPerFrame(View view) {
         this.view = view;
         objects = new int[view.frames()];
     }
 
     boolean areMostlySmall() {
-return 2 * smallMasks > IntStream.of(objects).asLongStream().sum();
-}
+        return 2 * smallMasks > IntStream.of(objects).asLongStream().sum();
+    }
 
-void add(TrackSummary track) {
-smallMasks += track.small() ? track.length() : 0;
+    void add(TrackSummary track) {
+        smallMasks += track.small() ? track.length() : 0;
         for (int frame : track.frames()) {
             objects[frame]++;
         }

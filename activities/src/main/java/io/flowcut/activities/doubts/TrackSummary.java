@@ -53,7 +53,12 @@ record TrackSummary(int[] frames, double score, int jumps, int unmoved, boolean 
         boolean passesThrough = isAtEdge(track.masks().get(0), view)
                 && isAtEdge(track.masks().get(track.masks().size() - 1), view);
         return new TrackSummary(
-                frames.build().toArray(), track.score(), jumps, unmoved, passesThrough || track.parent() != 0, 200 * middle.area() < view.region().area());
+                frames.build().toArray(),
+                track.score(),
+                jumps,
+                unmoved,
+                passesThrough || track.parent() != 0,
+                200 * middle.area() < view.region().area());
     }
 
     private static boolean differ(long area, long other) {

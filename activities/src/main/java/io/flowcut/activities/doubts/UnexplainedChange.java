@@ -63,7 +63,7 @@ final class UnexplainedChange {
         for (Pair pair : pairs) {
             for (int frame : List.of(pair.first(), pair.first() + 1)) {
                 TrackMask.at(track.masks(), view.place(frame)).ifPresent(shown -> {
-                    Box box = shown.mask().box().moved(-region.left(), -region.top());
+                    Box box = view.inView(shown.mask()).box();
                     View.paint(box.scaled(scale, scale).grown(MARGIN, MARGIN), pair.covered(), 1);
                 });
             }

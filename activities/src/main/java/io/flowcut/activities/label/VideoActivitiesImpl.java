@@ -179,7 +179,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
 
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
         VideoWork requested = VideoWork.of(video.video().view(), video.config(), networks);
-VideoWork work = requested.applicable(host, progress);
+        VideoWork work = requested.applicable(host, progress);
 
         MatchingResult matched = new ProposerMatching(host, video.video(), work, progress).process();
         VideoInfo described = video.video();
@@ -187,10 +187,11 @@ VideoWork work = requested.applicable(host, progress);
             described = proposer.describe(described, matched.tracks(), work.keys(), host, progress);
         }
         List<String> advice = requested.proposers().stream()
-.filter(proposer -> !work.proposers().contains(proposer))
-.flatMap(proposer -> proposer.advice(work.keys(), host, progress).stream())
-.toList();
-described = described.withDoubts(new DoubtFinder(host, described, video.config(), advice, progress).find(matched.tracks()));
-return described.equals(video.video()) ? matched : matched.with(described);
+                .filter(proposer -> !work.proposers().contains(proposer))
+                .flatMap(proposer -> proposer.advice(work.keys(), host, progress).stream())
+                .toList();
+        described = described.withDoubts(
+                new DoubtFinder(host, described, video.config(), advice, progress).find(matched.tracks()));
+        return described.equals(video.video()) ? matched : matched.with(described);
     }
 }

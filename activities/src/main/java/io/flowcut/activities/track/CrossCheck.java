@@ -39,21 +39,23 @@ public final class CrossCheck {
     private static final double APART = 0.25;
 
     /** Share of a track that better instances must cover. */
-private static final double COVERED = 0.25;
+    private static final double COVERED = 0.25;
 
-/** The scores below which a track is weak, and below which a track of instances is no evidence. */
-private static final double WEAK = 0.4;
+    /** The scores below which a track is weak, and below which a track of instances is no evidence. */
+    private static final double WEAK = 0.4;
 
-private static final double WEAKEST_INSTANCE = 0.35;
+    private static final double WEAKEST_INSTANCE = 0.35;
 
-private final List<Track> instances;
+    private final List<Track> instances;
     private final MasksByFrame<Track> instanceMasks;
     private final MaskSpill spill;
     private final Runnable alive;
 
     /** @param alive run for each mask */
     public CrossCheck(List<Track> instances, MaskSpill spill, Runnable alive) {
-        this.instances = instances.stream().filter(track -> track.score() >= WEAKEST_INSTANCE).toList();
+        this.instances = instances.stream()
+                .filter(track -> track.score() >= WEAKEST_INSTANCE)
+                .toList();
         this.spill = spill;
         this.alive = alive;
         instanceMasks = new MasksByFrame<>(this.instances, Track::masks);
@@ -73,9 +75,9 @@ private final List<Track> instances;
         List<Track> overruled = new ArrayList<>();
         for (Track track : tracks) {
             if (track.score() < WEAK && isBesideSureInstance(track)) {
-continue;
-}
-if (holds(track, scene)) {
+                continue;
+            }
+            if (holds(track, scene)) {
                 kept.add(track);
                 continue;
             }
@@ -98,17 +100,18 @@ if (holds(track, scene)) {
     }
 
     private boolean isBesideSureInstance(Track track) {
-int frames = 0;
-for (TrackMask mask : track.masks()) {
-if (instanceMasks.at(mask.frame()).stream().anyMatch(seen -> seen.track().score() >= TrackCombination.SURE)) {
-frames++;
-}
-alive.run();
-}
-return 2 * frames > track.masks().size();
-}
+        int frames = 0;
+        for (TrackMask mask : track.masks()) {
+            if (instanceMasks.at(mask.frame()).stream()
+                    .anyMatch(seen -> seen.track().score() >= TrackCombination.SURE)) {
+                frames++;
+            }
+            alive.run();
+        }
+        return 2 * frames > track.masks().size();
+    }
 
-private boolean holds(Track track, long scene) {
+    private boolean holds(Track track, long scene) {
         // The track's pixels in each instance, by its index, over the frames in which that lies mostly in the track.
         Map<Integer, Long> inside = new TreeMap<>();
         long area = 0;

@@ -28,9 +28,9 @@ final class MaskBlend {
     private static final double STEEPEST = 3;
 
     /** The IoU of boxes from which the flow has led to the second mask. */
-private static final double ARRIVED = 0.3;
+    private static final double ARRIVED = 0.3;
 
-private final Shape from;
+    private final Shape from;
     private final Shape to;
     private final int width;
     private final int height;
@@ -47,10 +47,11 @@ private final Shape from;
         return FlowPath.of(forward ? from.mask : to.mask, motion, width, forward);
     }
 
-/** Whether the flow has followed the background of a small object, so that it does not lead from the first mask to the second. */
-boolean isLostBy(double[] shift) {
-return RigidMask.isSmall(from.mask, width, height) && from.mask.moved(shift[0], shift[1]).box().iou(to.mask.box()) < ARRIVED;
-}
+    /** Whether the flow has followed the background of a small object, so that it does not lead from the first mask to the second. */
+    boolean isLostBy(double[] shift) {
+        return RigidMask.isSmall(from.mask, width, height)
+                && from.mask.moved(shift[0], shift[1]).box().iou(to.mask.box()) < ARRIVED;
+    }
 
     /**
      * @param share of the way from the first mask to the second

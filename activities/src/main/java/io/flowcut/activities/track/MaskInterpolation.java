@@ -176,7 +176,9 @@ record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
                     (1 - share) * forward[step][0] + share * backward[step][0],
                     (1 - share) * forward[step][1] + share * backward[step][1]
                 };
-                FlowPair flow = straight || blend.isLostBy(forward[length]) ? FlowPair.NONE : toKeyFrames.computeIfAbsent(step, this::chained);
+                FlowPair flow = straight || blend.isLostBy(forward[length])
+                        ? FlowPair.NONE
+                        : toKeyFrames.computeIfAbsent(step, this::chained);
                 claims.get(step).add(new Claim(owner, blend.at(share, offset, flow), score, steps(before, after) > 1));
             }
         }

@@ -1,13 +1,12 @@
 package io.flowcut.activities.track;
 
-import java.util.Arrays;
-
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
@@ -20,7 +19,8 @@ import java.util.stream.DoubleStream;
  * @param course where its own velocity leads
  * @param scale cells of the flow for each pixel
  */
-record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale, Course course) implements Footprint {
+record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale, Course course)
+        implements Footprint {
     /** Higher, it separates neighbours better, and loses objects whose light changes. */
     private static final double APPEARANCE_POWER = 3;
 
@@ -34,20 +34,22 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     private static final double TINY = 0.02;
 
     /** Up to this share, the flow may follow the background in place of the object, so its own velocity is tried too. */
-private static final double SMALL = 0.07;
-/** The weight of that, so that the flow wins where both fit. */
-private static final double BY_VELOCITY = 0.9;
+    private static final double SMALL = 0.07;
+    /** The weight of that, so that the flow wins where both fit. */
+    private static final double BY_VELOCITY = 0.9;
 
-/** Places in a box at which the flow is read. */
+    /** Places in a box at which the flow is read. */
     private static final double SAMPLES = 256;
 
-/**
- * @param steps key frames since it was seen
- * @param velocity x and y, in pixels of the image for each step
- */
-record Course(BoxedMask seen, int steps, double[] velocity) {
-BoxedMask expected() { return seen.moved(steps * velocity[0], steps * velocity[1]); }
-}
+    /**
+     * @param steps key frames since it was seen
+     * @param velocity x and y, in pixels of the image for each step
+     */
+    record Course(BoxedMask seen, int steps, double[] velocity) {
+        BoxedMask expected() {
+            return seen.moved(steps * velocity[0], steps * velocity[1]);
+        }
+    }
 
     /** @param back flow to the frame before */
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back) {
@@ -58,7 +60,12 @@ BoxedMask expected() { return seen.moved(steps * velocity[0], steps * velocity[1
 
     @Override
     public RigidMask carry(Optional<FlowField> forward, Optional<FlowField> back) {
-        return new RigidMask(object, moved(mask, forward, scale), mask, scale, new Course(course.seen(), course.steps() + 1, course.velocity()));
+        return new RigidMask(
+                object,
+                moved(mask, forward, scale),
+                mask,
+                scale,
+                new Course(course.seen(), course.steps() + 1, course.velocity()));
     }
 
     @Override
@@ -67,7 +74,8 @@ BoxedMask expected() { return seen.moved(steps * velocity[0], steps * velocity[1
         double[] from = centre(before.seen().box());
         double[] to = centre(mask.box());
         // Boxes jitter, so the velocity is smoothed.
-        Arrays.setAll(course.velocity(), i -> (before.velocity()[i] + (to[i] - from[i]) / Math.max(1, before.steps())) / 2);
+        Arrays.setAll(
+                course.velocity(), i -> (before.velocity()[i] + (to[i] - from[i]) / Math.max(1, before.steps())) / 2);
     }
 
     private static BoxedMask moved(BoxedMask mask, Optional<FlowField> flow, double scale) {
@@ -102,9 +110,9 @@ BoxedMask expected() { return seen.moved(steps * velocity[0], steps * velocity[1
         RigidMask other = (RigidMask) found;
         double overlap = (overlap(mask, other.mask) + overlap(earlier, other.earlier)) / 2;
         if (isSmall(mask, object.mask().width(), object.mask().height())) {
-overlap = Math.max(overlap, BY_VELOCITY * overlap(course.expected(), other.mask));
-}
-if (overlap == 0) {
+            overlap = Math.max(overlap, BY_VELOCITY * overlap(course.expected(), other.mask));
+        }
+        if (overlap == 0) {
             return 0;
         }
         double similarity =
@@ -114,11 +122,11 @@ if (overlap == 0) {
     }
 
     /** Whether the flow may miss an object, in a frame of this size. */
-static boolean isSmall(BoxedMask mask, int width, int height) {
-return Math.sqrt((double) mask.box().area()) < SMALL * Math.max(width, height);
-}
+    static boolean isSmall(BoxedMask mask, int width, int height) {
+        return Math.sqrt((double) mask.box().area()) < SMALL * Math.max(width, height);
+    }
 
-/** Whether an object is too small for the flow, in a frame of this size. */
+    /** Whether an object is too small for the flow, in a frame of this size. */
     static boolean isTiny(BoxedMask mask, int width, int height) {
         return Math.max(mask.box().width(), mask.box().height()) < TINY * Math.max(width, height);
     }
@@ -144,10 +152,10 @@ return Math.sqrt((double) mask.box().area()) < SMALL * Math.max(width, height);
 
     @Override
     public double[] centre() {
-return Arrays.stream(centre(mask.box())).map(pixels -> pixels * scale).toArray();
-}
+        return Arrays.stream(centre(mask.box())).map(pixels -> pixels * scale).toArray();
+    }
 
-private static double[] centre(Box box) {
-return new double[] {box.left() + box.width() / 2.0, box.top() + box.height() / 2.0};
+    private static double[] centre(Box box) {
+        return new double[] {box.left() + box.width() / 2.0, box.top() + box.height() / 2.0};
     }
 }

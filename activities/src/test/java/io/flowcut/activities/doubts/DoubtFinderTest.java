@@ -50,7 +50,7 @@ class DoubtFinderTest {
 
     private ArtifactStore store;
     private VideoInfo video;
-private List<String> advice = List.of();
+    private List<String> advice = List.of();
     private PipelineConfig config = PipelineConfig.DEFAULT;
     private FrameSource images = frame -> image(walker(0), 1, 0);
 
@@ -277,11 +277,28 @@ private List<String> advice = List.of();
         assertThat(Doubts.outside(doubted, List.of(new FrameRange(0, FRAMES)))).isEmpty();
     }
 
-@Test
-void theAdviceKnowsOfSmallObjectsAndOfWhatAProposerSuggests() {
-assertThat(doubts(track(0, 30, DoubtFinderTest::walker)).get(0).advice()).doesNotContain("small");
-advice = List.of("Try a tripod");
-assertThat(doubts(track(0, 30, frame -> square(30 + 2 * frame, 40, 8))).get(0).advice())
-.contains(". Try a tripod. The objects are small");
-}
+    @Test
+    void theAdviceKnowsOfSmallObjectsAndOfWhatAProposerSuggests() {
+        assertThat(doubts(track(0, 30, DoubtFinderTest::walker)).get(0).advice())
+                .doesNotContain("small");
+        advice = List.of("Try a tripod");
+        assertThat(doubts(track(0, 30, frame -> square(30 + 2 * frame, 40, 8)))
+                        .get(0)
+                        .advice())
+                .contains(". Try a tripod. The objects are small");
+    }
+
+    @Test
+    void theMasksOfAMirroredViewExplainItsChange() {
+        int[] places = IntStream.range(0, FRAMES).toArray();
+        View.Layout layout = new View.Layout(
+                places, LabelledFrames.all(FRAMES), WIDTH, HEIGHT, new Box(0, 0, WIDTH, HEIGHT), null, List.of());
+        ArtifactRef index = StoredJson.write(
+                store, new VideoIndex.Distinct(video.digest(), video.index(), FRAMES, places, layout.inMirror()));
+        video = Settings.with(
+                video, Map.of("distinct", Optional.of(new VideoInfo.Distinct("1".repeat(64), FRAMES, index))));
+        images = frame -> image(walker(frame), 1, 0).mirrored();
+
+        assertThat(doubts(WALKER)).isEmpty();
+    }
 }

@@ -85,13 +85,13 @@ class CrossCheckTest {
                         track(1, 0.9, 8, 12, CAR, Scene.box(90, 10, 25, 30)), car.numbered(2), other.numbered(3));
     }
 
-@Test
-void aWeakTrackGoesOnlyBesideASureInstance() {
-Track foam = track(1, 0.35, 0, 8, CAR);
-Track sure = track(1, 0.6, 0, 8, BALL);
+    @Test
+    void aWeakTrackGoesOnlyBesideASureInstance() {
+        Track foam = track(1, 0.35, 0, 8, CAR);
+        Track sure = track(1, 0.6, 0, 8, BALL);
 
-assertThat(check(foam, sure)).containsExactly(sure);
-assertThat(check(foam, sure.scored(0.45))).hasSize(2);
-assertThat(check(foam.scored(0.45), sure)).hasSize(2);
-}
+        assertThat(check(foam, sure)).containsExactly(sure);
+        assertThat(check(foam, sure.scored(0.45))).hasSize(2);
+        assertThat(check(foam.scored(0.45), sure)).hasSize(2);
+    }
 }

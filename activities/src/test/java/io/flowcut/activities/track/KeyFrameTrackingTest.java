@@ -184,12 +184,13 @@ class KeyFrameTrackingTest {
         assertThat(tracking.finish(() -> motion)).isEmpty();
     }
 
-@Test
-void aSmallObjectThatTheCameraFollowsIsTrackedThoughTheFlowShowsItsBackground() {
-List<Track> tracks = track(25, 5, t -> List.of(person(Scene.box(30 + t / 4, 20, 6, 6), 0.7, RED)));
+    @Test
+    void aSmallObjectThatTheCameraFollowsIsTrackedThoughTheFlowShowsItsBackground() {
+        List<Track> tracks = track(25, 5, t -> List.of(person(Scene.box(30 + t / 4, 20, 6, 6), 0.7, RED)));
 
-assertThat(tracks).hasSize(1);
-assertThat(tracks.get(0).masks()).hasSize(25);
-assertThat(tracks.get(0).masks()).allMatch(mask -> mask.mask().iou(Scene.box(30 + mask.frame() / 4, 20, 6, 6)) > 0.5);
-}
+        assertThat(tracks).hasSize(1);
+        assertThat(tracks.get(0).masks()).hasSize(25);
+        assertThat(tracks.get(0).masks())
+                .allMatch(mask -> mask.mask().iou(Scene.box(30 + mask.frame() / 4, 20, 6, 6)) > 0.5);
+    }
 }

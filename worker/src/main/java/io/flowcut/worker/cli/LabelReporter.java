@@ -24,6 +24,9 @@ record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions outp
     /** Tells MLflow. What goes wrong is said, and does not fail the run. */
     void track(LabelJob.Labelled labelled, StorageConfig storage) {
         tracking.record(labelled.folder(), storage, labelled.summary()).ifPresent(terminal::note);
+        tracking.page()
+                .filter(page -> !output.quiet && !output.json)
+                .ifPresent(page -> terminal.printf("MLflow: %s%n", page));
     }
 
     /** Says what came out of a run, in words or as JSON, and tells MLflow of it; returns the exit code. */

@@ -9,6 +9,7 @@ import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
+import org.jspecify.annotations.Nullable;
 
 /** Shows the progress of a run: a bar on a terminal, else a line every few seconds. MLflow is told of it too. */
 final class ProgressDisplay implements Job.Listener {
@@ -21,6 +22,7 @@ final class ProgressDisplay implements Job.Listener {
     private long nextLine = System.nanoTime();
     private String lastCounts = "";
     private long lastChange;
+    private @Nullable JobStatus last;
 
     ProgressDisplay(RootCommand program, RunTracking tracking, boolean quiet) {
         this.program = program;
@@ -41,7 +43,9 @@ final class ProgressDisplay implements Job.Listener {
     }
 
     @Override
-    public void progress(JobStatus job) {
+    public void progress(JobStatus reported) {
+        JobStatus job = last == null ? reported : reported.notBehind(last);
+        last = job;
         tracking.progress(job);
         if (quiet) {
             return;
@@ -81,6 +85,7 @@ final class ProgressDisplay implements Job.Listener {
 
     @Override
     public void ended() {
+        last = null;
         bar.ifPresent(ProgressBar::close);
         bar = Optional.empty();
     }

@@ -119,7 +119,7 @@ final class StatusTable {
                 text.append(String.format(Locale.ROOT, ", loss %.3f", training.loss()));
             }
             if (training.bestAp50() >= 0) {
-                text.append(String.format(Locale.ROOT, ", best AP50 %.1f", 100 * training.bestAp50()));
+                text.append(String.format(Locale.ROOT, ", AP50 of the kept model %.1f%%", 100 * training.bestAp50()));
             }
         }
         return text.toString();

@@ -13,7 +13,6 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.training.experiments.OutputOutbox;
-import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
@@ -26,7 +25,6 @@ import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
-import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -34,16 +32,13 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.GpuUse;
-import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.assembly.AssemblyResult;
-import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.SelfTrainStage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,15 +60,15 @@ public final class RunTracking {
     /** How often a job at work is shown. */
     private static final long INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
-    private static final String ESTIMATE = "estimate";
+    static final String ESTIMATE = "estimate";
     private static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
-    private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
-
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
     private final Tracking tracking;
     private final double price;
     private @Nullable LiveRun live;
+    private String recorded = "";
+    private Pushed pushed = Pushed.NOTHING;
     private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
     private long next = System.nanoTime();
 
@@ -136,10 +131,18 @@ public final class RunTracking {
     public Optional<String> record(Location out, StorageConfig storage, RunSummary summary) {
         long start = Instant.parse(summary.startedAt()).toEpochMilli();
         long end = start + Math.round(summary.seconds() * 1000);
-        RunStarted started = started("label", summary.name(), start, summary.config(), tags(summary));
+        LabellingRun labelling = new LabellingRun(summary, out);
+        RunStarted started = started("label", summary.name(), start, labelling.parameters(), labelling.tags());
         List<String> artifacts = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
-        Run run = new Run(started, end, metrics(summary), artifacts);
-        return record(out, storage, run, files -> inputs(files, summary));
+        Map<String, Number> metrics = new LinkedHashMap<>();
+        putGpu(metrics, summary.gpu(), 1);
+        metrics.putAll(labelling.metrics());
+        return record(out, storage, new Run(started, end, metrics, artifacts), labelling::inputs);
+    }
+
+    /** The page of the run that was recorded last, if a server has it. */
+    public Optional<String> page() {
+        return Optional.ofNullable(pushed.pages().get(recorded));
     }
 
     /** Records a training dataset that was put together; it is shown among the datasets of the run. */
@@ -177,6 +180,7 @@ public final class RunTracking {
         String name = run.started().name().replaceFirst(" ", "-").replaceAll("[^A-Za-z0-9._-]", "_");
         String key = live == null ? name + "-" + start : live.key();
         live = null;
+        recorded = key;
         sending.join();
         return change(out, storage, (files, outbox) -> {
             List<TrackingEvent> described = inputs.apply(files);
@@ -198,7 +202,8 @@ public final class RunTracking {
                 // Nothing waits for a later push then.
                 return Optional.of("tracking: not recorded: " + e.getMessage());
             }
-            return outbox.send(tracking, () -> {}).warning(trouble -> OutputOutbox.later(trouble, out));
+            pushed = outbox.send(tracking, () -> {});
+            return pushed.warning(trouble -> OutputOutbox.later(trouble, out));
         } catch (TrackingException e) {
             return Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), out));
         } catch (FlowCutException e) {
@@ -268,70 +273,14 @@ public final class RunTracking {
                 // Earlier releases left the outbox of a folder in S3 on the machine that wrote the run.
                 folders.add(Location.of(storage.runFolder(Sha256.of(out.toString()))));
             }
-            Pushed pushed = Pushed.NOTHING;
+            Pushed all = Pushed.NOTHING;
             for (Location folder : folders) {
                 try (OutputOutbox outbox = new OutputOutbox(files, folder)) {
-                    pushed = pushed.plus(outbox.push(tracking, () -> {}));
+                    all = all.plus(outbox.push(tracking, () -> {}));
                 }
             }
-            return pushed;
+            return all;
         }
-    }
-
-    /** The labelled videos as a dataset. If a trained model made the labels, also its version in the registry and its run. */
-    private static List<TrackingEvent> inputs(FileSystem files, RunSummary summary) {
-        Iterator<RunSummary.Video> videos = summary.videos().iterator();
-        String source = videos.hasNext() ? videos.next().uri().replaceAll("[^/]+/?$", "") : "";
-        Counts counts = summary.counts();
-        String profile = "{\"videos\":" + counts.videos() + ",\"frames\":" + counts.frames() + "}";
-        List<TrackingEvent> events = new ArrayList<>();
-        events.add(new DatasetLogged(
-                summary.name() + " videos", summary.digests().inputs(), source, "[]", profile, "labelling"));
-        // At most one of the two is set.
-        String model = model(summary, "prediction") + model(summary, "detector");
-        if (model.contains("/")) {
-            Location folder = Location.of(model);
-            Optional<ModelVersion> version = RegisteredModels.versionIn(files, folder);
-            version.ifPresent(one -> events.add(new TagsSet(Map.of("flowcut.model", one.uri()))));
-            Optional<LinkedRun> training = version.flatMap(ModelVersion::run);
-            if (version.isEmpty() && folder.name().equals("model")) {
-                training = OutputOutbox.lastRun(files, folder.parent(), TRAINING);
-            }
-            training.ifPresent(run -> events.add(new RunsLinked("model", List.of(run))));
-        }
-        return events;
-    }
-
-    private static String model(RunSummary summary, String section) {
-        return String.valueOf(summary.config().getOrDefault(section, Map.of()).getOrDefault("model", ""));
-    }
-
-    private static Map<String, String> tags(RunSummary summary) {
-        Map<String, String> tags = new LinkedHashMap<>();
-        // The output folder and what was labelled, by which people tell runs apart.
-        Iterator<RunSummary.Video> videos = summary.videos().iterator();
-        int count = summary.counts().videos();
-        String others = count > 1 ? " and " + (count - 1) + " more" : "";
-        String labelled = videos.hasNext() ? ": " + videos.next().videoId() + others : "";
-        tags.put("mlflow.runName", "label " + summary.name() + labelled);
-        tags.put("flowcut.dataset", summary.name());
-        tags.put(OutputOutbox.DIGEST_TAG, summary.digests().dataset());
-        tags.put("flowcut.labelledBy", summary.labelledBy());
-        for (RunSummary.Model model : summary.models()) {
-            String described = String.join(" ", model.name(), model.engine(), model.precision(), model.sha256());
-            tags.merge("flowcut.models." + model.step(), described, (one, other) -> one + ", " + other);
-        }
-        if (summary.classes() != null) {
-            tags.put("flowcut.namedBy", summary.classes().namedBy());
-        }
-        List<String> doubts = summary.doubts().briefWarnings();
-        if (!doubts.isEmpty()) {
-            tags.put("flowcut.doubts", String.join("\n", doubts));
-        }
-        tags.put("flowcut.state", summary.state());
-        tags.put("flowcut.version", summary.versions().flowcut());
-        tags.put("mlflow.source.git.commit", summary.versions().git());
-        return tags;
     }
 
     /** @param step seconds since the start; MLflow keeps the value of the highest */
@@ -343,43 +292,19 @@ public final class RunTracking {
 
     /** @param done which part of the job is done */
     private void putGpu(Map<String, Number> metrics, GpuUse gpu, double done) {
-        metrics.put("gpuSeconds", gpu.seconds());
+        if (gpu.seconds() > 0) {
+            metrics.put("gpuSeconds", gpu.seconds());
+        }
         metrics.put("framesComputed", gpu.frames());
-        metrics.put("framesComputedTwice", gpu.lost());
+        if (gpu.lost() > 0) {
+            metrics.put("framesComputedTwice", gpu.lost());
+        }
         if (price > 0) {
             metrics.put("cost", gpu.cost(price));
             if (done > 0) {
                 metrics.put("expectedCost", gpu.cost(price) / done);
             }
         }
-    }
-
-    private Map<String, Number> metrics(RunSummary summary) {
-        Map<String, Number> metrics = new LinkedHashMap<>(fields(summary.counts()));
-        metrics.put("seconds", summary.seconds());
-        metrics.put("framesPerSecond", summary.framesPerSecond());
-        putGpu(metrics, summary.gpu(), 1);
-        metrics.put("doubtfulVideos", summary.doubts().videos());
-        summary.doubts().causes().forEach((cause, videos) -> metrics.put("doubts/" + cause, videos));
-        if (summary.estimate() != null) {
-            summary.estimate().metrics().forEach((key, value) -> metrics.put(ESTIMATE + "/" + key, value));
-        }
-        ClassCounts classes = summary.classes();
-        if (classes != null) {
-            metrics.put("tracksLeftOut", classes.leftOut());
-            int number = 0;
-            for (Map.Entry<String, Long> one : classes.tracks().entrySet()) {
-                // MLflow takes few characters in a key, and may make a file name of it; the number keeps keys apart.
-                String name = one.getKey().replaceAll("[^A-Za-z0-9_-]", "_");
-                metrics.put("classes/" + ++number + "-" + name, one.getValue());
-            }
-        }
-        for (RunSummary.Step step : summary.steps()) {
-            metrics.put("steps/" + step.step() + "/seconds", step.seconds());
-            metrics.put("steps/" + step.step() + "/computed", step.computed());
-            metrics.put("steps/" + step.step() + "/reused", step.reused());
-        }
-        return metrics;
     }
 
     /** The fields of a record of numbers, as metrics. */

@@ -7,18 +7,23 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.training.experiments.OutputOutbox;
+import io.flowcut.activities.training.run.Curve;
 import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
+import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.request.SelfTrainStage;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +47,8 @@ import java.util.stream.Stream;
  * the same runs by their keys and gives them their parent, so it does not matter which outbox reaches the server first.
  */
 public final class SelfTrainingRun {
+    private static final String FAILURE_TAG = "flowcut.failure";
+
     private final Tracking tracking;
     private final FileSystem files;
     private final StagesReached reached;
@@ -78,6 +86,8 @@ public final class SelfTrainingRun {
             tags.put(OutputOutbox.COMMAND_TAG, "flowcut self-train");
             tags.put("mlflow.source.type", "JOB");
             tags.put("flowcut.dataset", stages.name());
+            tags.put(OutputOutbox.OUTPUT_TAG, output.uri());
+            tags.put(OutputOutbox.DESCRIPTION_TAG, description());
             long start = stages.labels().startedMillis();
             outbox.append(
                     key, new RunStarted(tracking.experiment(), "self-train " + stages.name(), start, params, tags));
@@ -100,9 +110,23 @@ public final class SelfTrainingRun {
         });
         if (reached.state() != Stage.RUNNING) {
             // An empty cause clears that of an earlier attempt.
-            outbox.append(key, new TagsSet(Map.of("flowcut.failure", reached.cause())));
+            if (!reached.cause().isEmpty()
+                    || outbox.events(key).stream()
+                            .anyMatch(event ->
+                                    event instanceof TagsSet set && set.tags().containsKey(FAILURE_TAG))) {
+                outbox.append(key, new TagsSet(Map.of(FAILURE_TAG, reached.cause())));
+            }
             outbox.append(key, new RunEnded(Status.valueOf(reached.state().name()), System.currentTimeMillis()));
         }
+    }
+
+    private String description() {
+        Function<SelfTrainStage, String> folder =
+                stage -> Markdown.longCode(Location.of(stages.folder(stage)).toString());
+        return "FlowCut labels videos, trains a model on these labels, and labels the videos again with that model.\n"
+                + "\n- The first labels: " + folder.apply(SelfTrainStage.LABEL)
+                + "\n- The training, with the model: " + folder.apply(SelfTrainStage.TRAIN)
+                + "\n- The model's labels: " + folder.apply(SelfTrainStage.PREDICT);
     }
 
     /** The pseudo-labels of each kind, the model's score and the advice, with the number of the round as their step. */
@@ -151,7 +175,22 @@ public final class SelfTrainingRun {
                 outbox.append(
                         run.key(), new RunStarted(run.experiment(), run.name(), start, Map.of(), Map.of(), parent));
                 last(RunEnded.class, events).ifPresent(ended -> outbox.append(run.key(), ended));
+                showInParent(outbox, run, events);
             });
+        }
+    }
+
+    /** The parent gets the datasets of its stages, and of the training also the curves and a link. */
+    private void showInParent(OutputOutbox outbox, LinkedRun stage, List<TrackingEvent> events) {
+        last(DatasetLogged.class, events).ifPresent(dataset -> outbox.append(stages.job(), dataset));
+        List<MetricPoint> curves = events.stream()
+                .flatMap(event -> event instanceof MetricsLogged metrics ? metrics.points().stream() : Stream.empty())
+                .filter(point -> point.key().startsWith(Curve.OF_ALL_ROUNDS))
+                .distinct()
+                .toList();
+        if (!curves.isEmpty()) {
+            outbox.append(stages.job(), new MetricsLogged(curves));
+            outbox.append(stages.job(), new RunsLinked("model", List.of(stage)));
         }
     }
 

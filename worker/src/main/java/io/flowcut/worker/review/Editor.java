@@ -33,7 +33,8 @@ final class Editor {
     /** In the order in which the steps were saved. */
     private final Map<Long, List<Change>> history = new LinkedHashMap<>();
 
-    private long steps;
+    /** A page keeps its numbers across reloads, so those of an earlier server must not come again. */
+    private long steps = System.currentTimeMillis();
 
     /**
      * @param before the {@link Checked} as JSON

@@ -95,4 +95,31 @@ public record JobStatus(
     public boolean open() {
         return state.equals("running") || state.equals("paused") || state.equals("cancelling");
     }
+
+    /**
+     * The same with no fewer frames done than before. Videos are asked one after the other, so one that ends meanwhile is missing for a moment. Only a
+     * further stage of a self-training, which has fewer videos done, counts from the start.
+     */
+    public JobStatus notBehind(JobStatus earlier) {
+        boolean goesOn = videos != null && earlier.videos != null && videos.done() >= earlier.videos.done();
+        long least = Math.min(earlier.done, total);
+        return goesOn && done < least
+                ? new JobStatus(
+                        job,
+                        state,
+                        stage,
+                        startedAt,
+                        seconds,
+                        unit,
+                        least,
+                        total,
+                        perSecond,
+                        etaSeconds,
+                        gpu,
+                        videos,
+                        training,
+                        message,
+                        work)
+                : this;
+    }
 }

@@ -4,7 +4,7 @@ import { rgb } from "./masks.js";
 
 /** @import { Place } from "./zoom.js" */
 
-/** The share of an object's box that a name may cover. */
+/** The share of its own object's box that a name may cover. */
 const MOST_HIDDEN = 0.1;
 
 /**
@@ -39,7 +39,7 @@ export class Names {
    * @param {string} text
    * @param {Place} box
    * @param {number[]} channels
-   * @param {{always?: boolean}} [options] whether it stands above the box where there is no room
+   * @param {{always?: boolean}} [options] whether it is written even where there is no room
    * @returns {boolean} whether it was written
    */
   write(text, box, channels, { always = false } = {}) {
@@ -47,7 +47,7 @@ export class Names {
     if (!sharedArea(box, this.#whole())) return false;
     pen.font = `bold ${size}px system-ui, sans-serif`;
     const places = this.#around(box, pen.measureText(text).width + size / 4);
-    const place = places.find((one) => this.#isFree(one)) ?? (always ? places[0] : undefined);
+    const place = places.find((one) => this.#isFree(one, box)) ?? (always ? this.#leastHiding(places, box) : undefined);
     if (!place) return false;
     this.#taken.push(place);
     Object.assign(pen, { textAlign: "center", lineJoin: "round", lineWidth: size / 4, strokeStyle: "rgba(0,0,0,.8)" });
@@ -83,11 +83,32 @@ export class Names {
     }));
   }
 
-  /** @param {Place} place */
-  #isFree(place) {
+  /**
+   * A name on another object would seem to be that one's.
+   * @param {Place} place
+   * @param {Place} own
+   */
+  #onOthers(place, own) {
+    return this.#objects.reduce((sum, box) => sum + (box === own ? 0 : sharedArea(place, box)), 0);
+  }
+
+  /**
+   * @param {Place[]} places
+   * @param {Place} own
+   */
+  #leastHiding(places, own) {
+    return places.reduce((best, one) => (this.#onOthers(one, own) < this.#onOthers(best, own) ? one : best));
+  }
+
+  /**
+   * @param {Place} place
+   * @param {Place} own
+   */
+  #isFree(place, own) {
     return (
       this.#taken.every((other) => !sharedArea(place, other)) &&
-      this.#objects.every((box) => sharedArea(place, box) <= MOST_HIDDEN * box.width * box.height)
+      !this.#onOthers(place, own) &&
+      sharedArea(place, own) <= MOST_HIDDEN * own.width * own.height
     );
   }
 }

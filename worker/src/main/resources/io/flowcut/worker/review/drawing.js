@@ -222,8 +222,7 @@ export class Drawing {
     const [name] =
       (kind === "scale"
         ? await fillIn("How long is this line?", [LENGTH], LENGTH_HINT)
-        : await fillIn(`Name this ${KINDS[kind].noun}`, [{ ...NAME, value: KINDS[kind].noun + number }], NAME_HINT)) ??
-      [];
+        : await askFreeName(KINDS[kind].noun, KINDS[kind].noun + number, taken)) ?? [];
     // There is one scale, so a new one takes the place of the last.
     if (kind === "scale") this.#selected = this.#arena.figures.find((one) => one.kind === kind);
     if (name) await this.#save([{ ...figure, name }]);
@@ -371,4 +370,18 @@ function labelPlace(figure, dot) {
     line: { x: (3 * first.x + centre.x) / 4 + 6 * dot, y: (3 * first.y + centre.y) / 4 - 7 * dot, textAlign: "left" },
   };
   return places[shapeOf(figure)];
+}
+
+/**
+ * Asks until the person gives a name that no other shape has, or cancels.
+ * @param {string} noun
+ * @param {string} value the name that is offered
+ * @param {Set<string>} taken
+ */
+async function askFreeName(noun, value, taken) {
+  let answer = await fillIn(`Name this ${noun}`, [{ ...NAME, value }], NAME_HINT);
+  while (answer && taken.has(answer[0])) {
+    answer = await fillIn(`Another ${noun} is called ${answer[0]}`, [{ ...NAME, value }], NAME_HINT);
+  }
+  return answer;
 }

@@ -6,11 +6,15 @@ import { Editor } from "./editor.js";
 import { Gallery } from "./gallery.js";
 import { Learning } from "./learning.js";
 import { Offer, askName } from "./naming.js";
+import { choose } from "./questions.js";
 import { Queue } from "./queue.js";
 import { isDone, outcome, store } from "./store.js";
 
 /** @import { Mode } from "./editor.js" */
 /** @import { Action, Card, Job } from "./store.js" */
+
+/** The fragments of one object may be seen together in so many frames, as on both sides of an occluder. */
+const BRIEFLY_TOGETHER = 5;
 
 const gallery = new Gallery(showSelection, openTrack);
 const editor = new Editor(showSelection);
@@ -54,7 +58,7 @@ const rename = button("#rename", async () => {
   const given = await askName(tracks.length);
   if (given && (tracks.length || !editor.preset(given))) await name(tracks, given);
 });
-const join = button("#join", () => edit({ kind: "join" }, view.targets(), "Joined"));
+const join = button("#join", () => joinTracks(view.targets()));
 const undo = button("#undo", () => editor.takeBack() || (offer.close(), edits().undo()));
 const redo = button("#redo", () => edits().redo());
 button("#show-help", () => help.showModal());
@@ -102,6 +106,23 @@ function edit(action, tracks, verb, more = "") {
   const saved = store.edit(action, tracks, `${verb} ${counted(tracks.length, "track")}${more}`);
   if (view === gallery) void gallery.edited(tracks, saved);
   return saved;
+}
+
+/** @param {Card[]} tracks */
+async function joinTracks(tracks) {
+  /** @type {(one: Card, other: Card) => number} */
+  const common = (one, other) =>
+    Math.min(
+      one.frames,
+      other.frames,
+      1 + Math.min(one.ends[1].frame, other.ends[1].frame) - Math.max(one.ends[0].frame, other.ends[0].frame),
+    );
+  const together = Math.max(...tracks.flatMap((one, i) => tracks.slice(0, i).map((other) => common(one, other))));
+  if (together > BRIEFLY_TOGETHER) {
+    const text = `They are seen at the same time, in up to ${together} frames. Joining unites their masks there.`;
+    if (!(await choose("Are these tracks one object?", text, { "": "Keep them apart", join: "Join them" }))) return;
+  }
+  await edit({ kind: "join" }, tracks, "Joined");
 }
 
 /**

@@ -127,6 +127,16 @@ class Store extends EventTarget {
   /** Counts the rounds of learning that have ended since the page was opened. */
   #round = 0;
 
+  constructor() {
+    super();
+    // The server keeps what undoing restores, so a reloaded page needs only the numbers of its steps.
+    const key = `flowcut steps ${location.pathname}`;
+    [this.done, this.undone, this.#round] = JSON.parse(sessionStorage.getItem(key) ?? "[[], [], 0]");
+    addEventListener("pagehide", () => {
+      sessionStorage.setItem(key, JSON.stringify([this.done, this.undone, this.#round]));
+    });
+  }
+
   /** Asks for changes now and then, for as long as the page is open. */
   async watch() {
     await this.#enqueue(() => this.#poll());

@@ -111,6 +111,8 @@ class RealTrackingTest {
         assertThat(status("completed")).isEqualTo("FINISHED");
         JsonNode info = server.runs("completed").at("/0/info");
         assertThat(info.get("run_name").asText()).isEqualTo("label my videos");
+        assertThat(tracking.page().orElseThrow())
+                .contains("/runs/" + info.get("run_id").asText());
         assertThat(metrics("completed")).contains(Map.entry("gpuSeconds", 3.5), Map.entry("cost", 3.5));
         JsonNode artifacts = server.get(
                 "/api/2.0/mlflow/artifacts/list?run_id=" + info.get("run_id").asText());

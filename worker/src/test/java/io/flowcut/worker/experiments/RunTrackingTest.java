@@ -53,7 +53,7 @@ class RunTrackingTest {
             DoubtRanking.NONE,
             List.of(),
             List.of(),
-            Map.of("ncut", Map.of("tau", 0.2)));
+            Map.of("flow", Map.of("stride", 2), "ncut", Map.of("tau", 0.2), "training", Map.of("steps", 9)));
 
     @TempDir
     Path out;
@@ -75,11 +75,15 @@ class RunTrackingTest {
                         ArtifactLogged.class,
                         ArtifactLogged.class,
                         RunEnded.class);
-        assertThat(((RunStarted) events.get(0).event()).params()).containsExactly(Map.entry("ncut.tau", "0.2"));
+        assertThat(((RunStarted) events.get(0).event()).params()).containsExactly(Map.entry("flow.stride", "2"));
         assertThat(((RunStarted) events.get(0).event()).tags())
-                .containsEntry("flowcut.models.flow", "raft-large PyTorch fp32 " + DIGEST);
+                .containsEntry("flowcut.models.flow", "raft-large PyTorch fp32 " + DIGEST)
+                .hasEntrySatisfying(
+                        "mlflow.note.content", text -> assertThat(text).contains("3 tracks", out.toString()));
         assertThat(((MetricsLogged) events.get(2).event()).points())
-                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 13));
+                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 13))
+                .contains(new MetricPoint("framesPerTrack", 20, 1795478412500L, 13))
+                .noneMatch(point -> point.key().equals("steps/flow/reused"));
     }
 
     @Test

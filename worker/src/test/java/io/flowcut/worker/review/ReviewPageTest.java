@@ -509,7 +509,10 @@ class ReviewPageTest {
             for (double[] corner : new double[][] {{0.1, 0.1}, {0.3, 0.1}, {0.1, 0.4}, {0.1, 0.1}}) {
                 browser.clickFrame(corner[0], corner[1], false);
             }
-            answer("nest", "zone nest");
+            browser.awaitCount("dialog.question", 1);
+browser.type("centre", Keys.ENTER);
+browser.await("dialog.question", "Another zone is called centre");
+answer("nest", "zone nest");
             awaitFigure("nest", 32, 20, 96, 20, 32, 80);
             manual.press("Region");
             manual.press("Circle");
@@ -760,6 +763,28 @@ window.fetch = async (url, options) => {
             assertThat(browser.texts("#progress").get(0)).contains("0 of 2 videos complete");
             browser.click("#queue .drop");
             browser.await("#complete", "Mark the video as complete");
+        }
+    }
+
+    @Test
+    void joiningTracksThatCoexistAsksFirstAndIsUndoneAfterAReload() throws Exception {
+        try (Reviewed review = open()) {
+            JsonNode before = tracks(annotations, FIRST).get(1).get("segmentations");
+            browser.click(tile(FIRST, 1));
+            browser.click(tile(FIRST, 2));
+            browser.type("j");
+            browser.await("dialog.question", "in up to 6 frames");
+            browser.press("Keep them apart");
+            browser.type("j");
+            browser.press("Join them");
+            browser.awaitCount(".tile", 3);
+
+            browser.reload();
+            browser.awaitCount(".tile", 3);
+            browser.type("z");
+            browser.awaitCount(".tile", 4);
+            awaitLabels();
+            assertThat(tracks(annotations, FIRST).get(1).get("segmentations")).isEqualTo(before);
         }
     }
 }

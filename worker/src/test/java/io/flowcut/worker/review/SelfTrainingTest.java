@@ -187,6 +187,10 @@ class SelfTrainingTest {
         assertThat(value(parent, "metrics", "comparison/keptMasks").asLong()).isEqualTo(total.keptMasks());
         assertThat(value(parent, "metrics", "pseudoLabels/confirmed").asLong()).isPositive();
         assertThat(value(parent, "metrics", "check/useLabels").asLong()).isOne();
+        assertThat(value(parent, "metrics", "curves/loss").asDouble()).isPositive();
+        assertThat(value(parent, "tags", "mlflow.note.content").asText()).contains(OUT, "/runs/");
+        assertThat(value(parent, "tags", "flowcut.failure").isMissingNode()).isTrue();
+        assertThat(parent.at("/inputs/dataset_inputs").size()).isGreaterThanOrEqualTo(2);
         assertThat(runs.valueStream()
                         .filter(run -> value(run, "tags", "mlflow.parentRunId").equals(parent.at("/info/run_id")))
                         .map(run -> value(run, "tags", "mlflow.source.name").asText()))

@@ -1,10 +1,8 @@
 package io.flowcut.worker.run;
 
-import java.util.function.IntFunction;
-import io.flowcut.activities.base.natives.NativeLibraries;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
@@ -19,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,28 +114,30 @@ class CrowdRunTest {
                 .containsExactlyElementsOf(label("instances.coarseOnly=true"));
     }
 
-@Test
-void aPersonOfThirtyPixelsIsFoundInFullHdBeforeACameraThatPans() throws IOException {
-NativeLibraries.load();
-RgbImage photo = davis("JPEGImages", "hike/00030.jpg");
-Box hiker = new Box(450, 136, 145, 286);
-RgbImage person = photo.cut(hiker).resized(15, 30);
-RgbImage outline = davis("Annotations", "hike/00030.png").cut(hiker).resized(15, 30);
-RgbImage ground = photo.cut(new Box(0, 200, 420, 227)).resized(2000, 1080);
-Path clip = Files.createDirectories(folder.resolve("crowd"));
-IntFunction<Box> place = frame -> new Box(900 + 3 * frame, 500, 15, 30);
-for (int frame = 0; frame < FRAMES; frame++) {
-RgbImage image = ground.cut(new Box(4 * frame, 0, 1920, 1080));
-Box box = place.apply(frame);
-for (int i = 0; i < box.area(); i++) {
-if ((outline.pixels()[3 * i] & 0xff) > 64) {
-int to = (box.top() + i / box.width()) * image.width() + box.left() + i % box.width();
-System.arraycopy(person.pixels(), 3 * i, image.pixels(), 3 * to, 3);
-}
-}
-Pictures.write(image, clip.resolve(FrameSource.numbered(frame) + ".png"));
-}
+    @Test
+    void aPersonOfThirtyPixelsIsFoundInFullHdBeforeACameraThatPans() throws IOException {
+        NativeLibraries.load();
+        RgbImage photo = davis("JPEGImages", "hike/00030.jpg");
+        Box hiker = new Box(450, 136, 145, 286);
+        RgbImage person = photo.cut(hiker).resized(15, 30);
+        RgbImage outline = davis("Annotations", "hike/00030.png").cut(hiker).resized(15, 30);
+        RgbImage ground = photo.cut(new Box(0, 200, 420, 227)).resized(2000, 1080);
+        Path clip = Files.createDirectories(folder.resolve("crowd"));
+        IntFunction<Box> place = frame -> new Box(900 + 3 * frame, 500, 15, 30);
+        for (int frame = 0; frame < FRAMES; frame++) {
+            RgbImage image = ground.cut(new Box(4 * frame, 0, 1920, 1080));
+            Box box = place.apply(frame);
+            for (int i = 0; i < box.area(); i++) {
+                if ((outline.pixels()[3 * i] & 0xff) > 64) {
+                    int to = (box.top() + i / box.width()) * image.width() + box.left() + i % box.width();
+                    System.arraycopy(person.pixels(), 3 * i, image.pixels(), 3 * to, 3);
+                }
+            }
+            Pictures.write(image, clip.resolve(FrameSource.numbered(frame) + ".png"));
+        }
 
-assertThat(label("fixed.camera=never")).singleElement().matches(mask -> mask.box().iou(place.apply(FRAMES - 1)) > 0.4);
-}
+        assertThat(label("fixed.camera=never"))
+                .singleElement()
+                .matches(mask -> mask.box().iou(place.apply(FRAMES - 1)) > 0.4);
+    }
 }

@@ -19,10 +19,14 @@ public record InstancesConfig(
                 orConstantOf = Part.class)
         String without,
 
-        @Setting("whether to skip the instance network, which otherwise finds small objects, and separates those of crowds") @Added
+        @Setting(
+                "whether to skip the instance network, which otherwise finds small objects, and separates those of crowds")
+        @Added
         boolean coarseOnly,
 
-        @Setting("whether the instance network follows objects of all sizes in every shot, also where its sample frames show no crowd") @Added
+        @Setting(
+                "whether the instance network follows objects of all sizes in every shot, also where its sample frames show no crowd")
+        @Added
         boolean alwaysTiled)
         implements Strict {
     public static final InstancesConfig DEFAULT = new InstancesConfig(false, "none", false, false);

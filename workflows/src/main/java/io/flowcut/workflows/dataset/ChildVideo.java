@@ -2,6 +2,7 @@ package io.flowcut.workflows.dataset;
 
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.error.ErrorType;
@@ -110,7 +111,7 @@ final class ChildVideo {
             }
             // A signal, and no cancellation: a workflow of the user's that happens to have this id takes no harm.
             reach(VideoWorkflow::giveWay);
-            Workflow.sleep(pause);
+            Timers.sleep(pause, "Wait for an earlier workflow of " + Markdown.code(names.videoId()));
         }
         started = true;
     }
@@ -159,7 +160,8 @@ final class ChildVideo {
     private void cancel() {
         try {
             Workflow.newUntypedExternalWorkflowStub(names.workflowId()).cancel();
-            if (!Workflow.await(CANCELLATION, () -> end().isPresent())) {
+            if (!Timers.await(
+                    CANCELLATION, "Wait for " + Markdown.code(names.videoId()) + " to stop", () -> end().isPresent())) {
                 LOG.warn("{} was told to stop and did not say that it has", names.workflowId());
             }
         } catch (CancelExternalWorkflowException | ApplicationFailure e) {

@@ -2,6 +2,7 @@ package io.flowcut.workflows.dataset;
 
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
@@ -209,7 +210,7 @@ final class VideoWindow {
                 return;
             }
             LOG.warn("{}: {}; it is labelled again", end.videoId(), failed.message());
-            Workflow.sleep(CLOSING);
+            Timers.sleep(CLOSING, "Wait before labelling " + Markdown.code(end.videoId()) + " again");
             if (full) {
                 return;
             }
@@ -250,14 +251,14 @@ final class VideoWindow {
         BooleanSupplier over = () -> closed || isFull() || workflow.left() <= inWork.size();
         while (!over.getAsBoolean()) {
             most = Math.min(workers.videos(), MOST_IN_WORK);
-            Workflow.await(Capacity.VALID, over::getAsBoolean);
+            Timers.await(Capacity.VALID, "Wait before counting the workers again", over::getAsBoolean);
             Workflow.await(() -> over.getAsBoolean() || !workflow.paused());
         }
     }
 
     /** Finds videos that somebody terminated. */
     private void watch() {
-        while (!Workflow.await(WATCH, () -> closed || full)) {
+        while (!Timers.await(WATCH, "Wait before checking for terminated videos", () -> closed || full)) {
             List<ChildVideo> awaited = inWork.values().stream()
                     .filter(video -> video.started && video.end().isEmpty())
                     .toList();

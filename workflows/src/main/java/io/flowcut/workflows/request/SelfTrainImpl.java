@@ -5,6 +5,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.StagedWorkflow;
+import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
@@ -146,7 +147,7 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
                     throw e;
                 }
                 LOG.warn("the assembly {}: {}", NewerWorker.WAITS, cause);
-                Workflow.sleep(pause);
+                Timers.sleep(pause, "Wait for a newer worker");
                 pause = pause.plus(pause.dividedBy(4));
             }
         }

@@ -190,7 +190,8 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
         }
         now.report().ifPresent(step -> facts.add(String.format(Locale.ROOT, "Loss: %.3f", step.loss())));
         Optional<Double> ap50 = now.best().map(best -> 100 * best.ap50());
-        ap50.ifPresent(best -> facts.add(String.format(Locale.ROOT, "Best validation AP50: %.1f", best)));
+        ap50.ifPresent(
+                best -> facts.add(String.format(Locale.ROOT, "Validation AP50 of the kept model: %.1f%%", best)));
         runUrl.ifPresent(url -> facts.add("MLflow run: " + Markdown.longCode(url)));
         return new Details(title, now.progress().done(), now.progress().total(), "step", facts);
     }

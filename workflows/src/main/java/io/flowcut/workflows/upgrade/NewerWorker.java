@@ -2,6 +2,7 @@ package io.flowcut.workflows.upgrade;
 
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.temporal.common.converter.DataConverterException;
@@ -17,6 +18,7 @@ import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.CompletablePromise;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -107,7 +109,9 @@ public final class NewerWorker extends WorkerInterceptorBase {
                 }
                 long pause = (Workflow.currentTimeMillis() - since) / 4;
                 Workflow.upsertMemo(Map.of(Memos.WAITING, why.get()));
-                Workflow.sleep(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(pause, LONGEST_PAUSE_MILLIS)));
+                Timers.sleep(
+                        Duration.ofMillis(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(pause, LONGEST_PAUSE_MILLIS))),
+                        "Wait for a newer worker");
                 Workflow.upsertMemo(Map.of(Memos.WAITING, ""));
                 attempt = super.executeActivity(input);
             }

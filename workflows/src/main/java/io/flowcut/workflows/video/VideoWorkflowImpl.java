@@ -4,6 +4,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.StagedWorkflow;
+import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
@@ -72,7 +73,7 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
                 listener = Optional.empty();
                 if (!tell(workflowId, end)) {
                     // It may just be going on as its next run.
-                    Workflow.sleep(Duration.ofSeconds(1));
+                    Timers.sleep(Duration.ofSeconds(1), "Wait before reporting to the job again");
                     tell(workflowId, end);
                 }
             }

@@ -95,10 +95,12 @@ public record ObjectnessNetwork(Network<Graph> network) {
         List<Tensor> outputs = run(images, rows, columns);
         long patches = (long) rows * columns;
         return new Patches(
-                new Tensor(new long[] {images.size(), patches, CARD.dimension()}, outputs.get(0).values()),
-                new Tensor(new long[] {images.size(), patches, 1}, outputs.get(1).values()));
+                new Tensor(
+                        new long[] {images.size(), patches, CARD.dimension()},
+                        outputs.get(0).values()),
+                new Tensor(
+                        new long[] {images.size(), patches, 1}, outputs.get(1).values()));
     }
-
 
     /** Tokens, objectness, offsets and descriptors, each (frames, patches, numbers). */
     private List<Tensor> run(List<RgbImage> frames, int rows, int columns) {

@@ -81,10 +81,10 @@ public interface Proposer {
         return video;
     }
 
-/** A sentence for the doubts about a video that it has left to other proposers, if it might have done better. */
-default Optional<String> advice(VideoKeys keys, Host host, StepProgress progress) {
-return Optional.empty();
-}
+    /** A sentence for the doubts about a video that it has left to other proposers, if it might have done better. */
+    default Optional<String> advice(VideoKeys keys, Host host, StepProgress progress) {
+        return Optional.empty();
+    }
 
     /**
      * A PNG image of what its stages have made of the first frames of a video. Empty where single frames do not show how it works.

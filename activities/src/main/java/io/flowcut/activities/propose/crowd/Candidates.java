@@ -1,48 +1,44 @@
 package io.flowcut.activities.propose.crowd;
 
-import java.util.HashMap;
-import java.util.Map;
-
-
-import io.flowcut.activities.video.FrameSource;
-import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.track.FlowPath;
-import java.util.ArrayList;
-import io.flowcut.activities.objects.FrameObjects;
-import java.util.Comparator;
-import io.flowcut.activities.track.VideoMotion;
-import io.flowcut.activities.video.Host;
-import java.util.TreeMap;
-import io.flowcut.activities.shots.FrameTokens;
-import io.flowcut.activities.video.WorkingFrames;
-import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.video.VideoIndex;
-import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.activities.image.Plane;
-import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.base.step.ChunkedRecords;
-import io.flowcut.activities.objects.FrameObjectsCodec;
 import com.google.common.collect.Lists;
+import io.flowcut.activities.base.step.ChunkedRecords;
+import io.flowcut.activities.flow.CoarseFlow.Motion;
+import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.shots.VideoKeys;
-import java.util.function.IntToDoubleFunction;
-import java.util.List;
-import java.util.NavigableMap;
-
-import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.propose.crowd.SmallMovers.Neighbour;
+import io.flowcut.activities.shots.FrameTokens;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.FlowPath;
+import io.flowcut.activities.track.VideoMotion;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.IntToDoubleFunction;
+
 /**
  * The cheap signs of objects in a part of a video: the masks of motion, regions of objectness, and {@link SmallMovers}. Frames count from the first of
  * the part, and masks have the size of its images. Not thread-safe.
  */
 final class Candidates implements AutoCloseable {
     /** The objectness, in percent, that all tokens of a region exceed, and that some do. */
-private static final int RIM = 40;
+    private static final int RIM = 40;
 
-private static final int SEED = 50;
+    private static final int SEED = 50;
 
-private static final int MOST_REGIONS = 32;
+    private static final int MOST_REGIONS = 32;
 
     private final FrameRange part;
     private final FrameSize size;
@@ -51,8 +47,8 @@ private static final int MOST_REGIONS = 32;
     private final List<Motion> motion = new ArrayList<>();
     private final NavigableMap<Integer, Plane> objectness = new TreeMap<>();
     private final FrameSource source;
-/** The images of the last call, which the next one shares. Going back in a video file would decode it again. */
-private final Map<Integer, RgbImage> recent = new HashMap<>();
+    /** The images of the last call, which the next one shares. Going back in a video file would decode it again. */
+    private final Map<Integer, RgbImage> recent = new HashMap<>();
 
     /** @param moving what motion found in each frame, on its own grid */
     Candidates(Host host, VideoKeys keys, FrameRange part, List<List<FrameObject>> moving) {
@@ -92,35 +88,40 @@ private final Map<Integer, RgbImage> recent = new HashMap<>();
     }
 
     /** The frames that pass in so many seconds, within bounds. */
-int framesIn(double seconds, int least, int most) {
-return (int) Math.max(least, Math.min(most, Math.round(seconds * rate)));
-}
+    int framesIn(double seconds, int least, int most) {
+        return (int) Math.max(least, Math.min(most, Math.round(seconds * rate)));
+    }
 
-/** The nearest frame whose objectness is known; the frame itself where there is none. */
+    /** The nearest frame whose objectness is known; the frame itself where there is none. */
     int nearestWithObjectness(int frame) {
-        return objectness.keySet().stream().min(Comparator.comparingInt(known -> Math.abs(known - frame))).orElse(frame);
+        return objectness.keySet().stream()
+                .min(Comparator.comparingInt(known -> Math.abs(known - frame)))
+                .orElse(frame);
     }
 
     /** @param gap the frames to each side over which small movers are seen to move */
-FrameCandidates at(int frame, int gap) {
-int before = Math.max(0, frame - gap);
+    FrameCandidates at(int frame, int gap) {
+        int before = Math.max(0, frame - gap);
         int after = Math.min(frames() - 1, frame + gap);
         recent.keySet().removeIf(known -> known < before || known > after);
-List<Neighbour> neighbours = new ArrayList<>();
+        List<Neighbour> neighbours = new ArrayList<>();
         FlowPath.chain(Lists.reverse(motion.subList(before + 1, frame + 1)), FlowPair::backward)
                 .ifPresent(flow -> neighbours.add(new Neighbour(image(before), flow)));
         RgbImage image = image(frame);
         FlowPath.chain(motion.subList(frame, after), FlowPair::forward)
                 .ifPresent(flow -> neighbours.add(new Neighbour(image(after), flow)));
-        List<FrameObject> masks = moving.get(frame).stream().map(one -> one.resized(size.width(), size.height())).filter(one -> one.mask().area() > 0).toList();
+        List<FrameObject> masks = moving.get(frame).stream()
+                .map(one -> one.resized(size.width(), size.height()))
+                .filter(one -> one.mask().area() > 0)
+                .toList();
         return new FrameCandidates(image, masks, regions(frame), SmallMovers.find(image, neighbours));
-}
+    }
 
-private RgbImage image(int frame) {
-return recent.computeIfAbsent(frame, missing -> source.read(part.first() + missing));
-}
+    private RgbImage image(int frame) {
+        return recent.computeIfAbsent(frame, missing -> source.read(part.first() + missing));
+    }
 
-private List<FrameObject> regions(int frame) {
+    private List<FrameObject> regions(int frame) {
         int known = nearestWithObjectness(frame);
         Plane plane = objectness.get(known);
         if (plane == null) {

@@ -1,20 +1,19 @@
 package io.flowcut.activities.propose.crowd;
 
-import java.util.stream.IntStream;
-import java.util.Map;
-import java.util.function.Predicate;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.NavigableMap;
-import io.flowcut.workflows.config.MatchingConfig;
-import java.util.stream.Stream;
-import io.flowcut.activities.objects.FrameObject;
-import java.util.TreeMap;
-import io.flowcut.workflows.config.InstancesConfig;
 import com.google.common.collect.Maps;
-
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.propose.crowd.TileLayout.Budget;
 import io.flowcut.activities.propose.crowd.TiledInference.Instances;
+import io.flowcut.workflows.config.InstancesConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /**
  * Finds the instances that motion misses or merges, in a part of a video. The instance network looks where {@link Candidates} are, at their own
  * scale, and what it finds says where it looks in the next key frame. {@link Resemblance} keeps what looks like the things that move.
@@ -60,8 +59,8 @@ final class CrowdFinder {
 
     private final int crowdStep;
     /** The frames over which a small mover is seen to move. It is a multiple of their step, so that no other images are needed. */
-private final int moverGap;
-/** Frames for each one that is searched for small objects. */
+    private final int moverGap;
+    /** Frames for each one that is searched for small objects. */
     private final int searchStep;
 
     private final NavigableMap<Integer, List<FrameObject>> found = new TreeMap<>();
@@ -77,7 +76,7 @@ private final int moverGap;
         this.config = config;
         smallStep = candidates.framesIn(0.11, 1, 6);
         moverGap = Math.max(smallStep, candidates.framesIn(0.14, 1, 2));
-crowdStep = candidates.framesIn(0.17, 3, 10);
+        crowdStep = candidates.framesIn(0.17, 3, 10);
         searchStep = candidates.framesIn(0.6, 8, 32);
     }
 
@@ -89,22 +88,27 @@ crowdStep = candidates.framesIn(0.17, 3, 10);
         } else {
             followSmall(searchForSmall());
         }
-        found.replaceAll((frame, instances) -> ratedFrom(TiledInference.WEAKEST, instances).stream().map(resemblance::rate).toList());
+        found.replaceAll((frame, instances) -> ratedFrom(TiledInference.WEAKEST, instances).stream()
+                .map(resemblance::rate)
+                .toList());
         MergedInstances.divide(found, candidates);
         return found;
     }
 
     private boolean isCrowd() {
         List<List<FrameObject>> sample = new ArrayList<>();
-        for (int frame : sample(COUNTING_STEP, 1).map(candidates::nearestWithObjectness).toArray()) {
+        for (int frame :
+                sample(COUNTING_STEP, 1).map(candidates::nearestWithObjectness).toArray()) {
             FrameCandidates here = candidates.at(frame, moverGap);
             Targets targets = targets(List.of()).add(here.coarse(), NEW_IN_CROWD);
-            sample.add(look(here, targets, new Budget(SAMPLE_PATCHES, SAMPLE_PATCHES)).whole());
+            sample.add(look(here, targets, new Budget(SAMPLE_PATCHES, SAMPLE_PATCHES))
+                    .whole());
         }
         return sample.stream()
-            .map(instances -> ratedFrom(FOLLOWED, instances))
-            .mapToInt(instances -> Math.max(0, instances.size() - FEW))
-            .sum() >= SURPLUS;
+                        .map(instances -> ratedFrom(FOLLOWED, instances))
+                        .mapToInt(instances -> Math.max(0, instances.size() - FEW))
+                        .sum()
+                >= SURPLUS;
     }
 
     /** The small moving objects in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */
@@ -113,28 +117,35 @@ crowdStep = candidates.framesIn(0.17, 3, 10);
         for (int frame : sample(searchStep, 3).toArray()) {
             FrameCandidates here = candidates.at(frame, moverGap);
             Targets targets = targets(List.of()).add(here.separateMovers(), NEW).add(small(here.moving()), 1);
-            seen.put(frame, look(here, targets, new Budget(SAMPLE_PATCHES, 0)).whole().stream()
-                .filter(one -> one.score() >= SURE && here.isSmallAndSeparate(one) && here.moves(one))
-                .toList());
+            seen.put(
+                    frame,
+                    look(here, targets, new Budget(SAMPLE_PATCHES, 0)).whole().stream()
+                            .filter(one -> one.score() >= SURE && here.isSmallAndSeparate(one) && here.moves(one))
+                            .toList());
         }
         seen.values().removeIf(List::isEmpty);
         int near = 5 * searchStep / 2;
-        return new TreeMap<>(Maps.filterKeys(seen, frame -> seen.subMap(frame - near, frame + near + 1).size() > 1));
+        return new TreeMap<>(Maps.filterKeys(
+                seen, frame -> seen.subMap(frame - near, frame + near + 1).size() > 1));
     }
 
     private void followCrowd() {
         for (int frame : keyFrames(crowdStep)) {
             FrameCandidates here = candidates.at(frame, crowdStep);
-            Targets targets = targets(expectedIn(frame)).add(here.separateMovers(), 1).add(here.coarse(), NEW_IN_CROWD);
+            Targets targets =
+                    targets(expectedIn(frame)).add(here.separateMovers(), 1).add(here.coarse(), NEW_IN_CROWD);
             int usual = patches(crowdStep, 1);
-            Budget budget = targets.areMostlySmall() ? new Budget(patches(crowdStep, FOR_SMALL), 0) : new Budget(usual, usual);
+            Budget budget =
+                    targets.areMostlySmall() ? new Budget(patches(crowdStep, FOR_SMALL), 0) : new Budget(usual, usual);
             keep(frame, here, look(here, targets, budget), any -> true);
         }
     }
 
     private void followSmall(NavigableMap<Integer, List<FrameObject>> seen) {
         for (int frame : keyFrames(smallStep)) {
-            if (followed.isEmpty() && missed.isEmpty() && seen.subMap(frame, frame + 2 * searchStep).isEmpty()) {
+            if (followed.isEmpty()
+                    && missed.isEmpty()
+                    && seen.subMap(frame, frame + 2 * searchStep).isEmpty()) {
                 found.put(frame, List.of());
                 continue;
             }
@@ -143,14 +154,20 @@ crowdStep = candidates.framesIn(0.17, 3, 10);
             // Where the camera follows an object that the flow does not see, the object stays in its place.
             expected.addAll(followed);
             Targets targets = targets(expected);
-            seen.subMap(frame, frame + searchStep / 2).forEach((soon, objects) -> targets.add(candidates.carry(objects, soon, frame), NEW));
+            seen.subMap(frame, frame + searchStep / 2)
+                    .forEach((soon, objects) -> targets.add(candidates.carry(objects, soon, frame), NEW));
             targets.add(here.separateMovers(), followed.isEmpty() ? NEW : 1);
             if (frame == 0 || candidates.nearestWithObjectness(frame) != candidates.nearestWithObjectness(last)) {
                 targets.add(small(here.coarse()), NEW);
             }
             Predicate<FrameObject> goesOn = one -> FrameCandidates.isSmall(one)
-                && expected.stream().anyMatch(other -> other.mask().box().iou(one.mask().box()) > EXPECTED);
-            keep(frame, here, look(here, targets, new Budget(patches(smallStep, FOR_SMALL), 0)), goesOn.or(here::isSmallAndSeparate));
+                    && expected.stream()
+                            .anyMatch(other -> other.mask().box().iou(one.mask().box()) > EXPECTED);
+            keep(
+                    frame,
+                    here,
+                    look(here, targets, new Budget(patches(smallStep, FOR_SMALL), 0)),
+                    goesOn.or(here::isSmallAndSeparate));
         }
     }
 
@@ -161,7 +178,8 @@ crowdStep = candidates.framesIn(0.17, 3, 10);
     }
 
     private Instances look(FrameCandidates here, Targets targets, Budget budget) {
-        Instances seen = network.process(here.image(), new TileLayout(candidates.size()).cover(targets.boxes(), budget));
+        Instances seen =
+                network.process(here.image(), new TileLayout(candidates.size()).cover(targets.boxes(), budget));
         List<FrameObject> whole = here.complete(seen.whole(), targets.expected());
         whole.stream().filter(here::moves).forEach(resemblance::confirm);
         return new Instances(whole, seen.truncated());
@@ -169,16 +187,27 @@ crowdStep = candidates.framesIn(0.17, 3, 10);
 
     /** A truncated instance is only followed, so that the next tile has all of it. */
     private void keep(int frame, FrameCandidates here, Instances seen, Predicate<FrameObject> wanted) {
-        found.put(frame, seen.whole().stream().filter(wanted).filter(one -> !config.movingOnly() || here.moves(one)).toList());
+        found.put(
+                frame,
+                seen.whole().stream()
+                        .filter(wanted)
+                        .filter(one -> !config.movingOnly() || here.moves(one))
+                        .toList());
         List<FrameObject> sure = candidates.carry(ratedFrom(SURE, followed), last, frame);
-        followed = ratedFrom(FOLLOWED, Stream.concat(seen.whole().stream(), seen.truncated().stream()).filter(wanted).toList());
+        followed = ratedFrom(
+                FOLLOWED,
+                Stream.concat(seen.whole().stream(), seen.truncated().stream())
+                        .filter(wanted)
+                        .toList());
         missed = sure.stream().filter(Predicate.not(targets(followed)::covers)).toList();
         last = frame;
     }
 
     /** The instances whose final score, by the examples so far, is at least this high. */
     private List<FrameObject> ratedFrom(double score, List<FrameObject> instances) {
-        return instances.stream().filter(one -> resemblance.rate(one).score() >= score).toList();
+        return instances.stream()
+                .filter(one -> resemblance.rate(one).score() >= score)
+                .toList();
     }
 
     private Targets targets(List<FrameObject> expected) {
@@ -196,13 +225,17 @@ crowdStep = candidates.framesIn(0.17, 3, 10);
     /** The first frame comes twice, since the first look only tells the scale of its objects. */
     private int[] keyFrames(int step) {
         int frames = candidates.frames();
-        return IntStream.concat(IntStream.of(0), IntStream.range(0, frames).filter(t -> t % step == 0 || t == frames - 1)).toArray();
+        return IntStream.concat(
+                        IntStream.of(0), IntStream.range(0, frames).filter(t -> t % step == 0 || t == frames - 1))
+                .toArray();
     }
 
     /** At least so many frames, evenly spread and about a step apart. */
     private IntStream sample(int step, int least) {
         int frames = candidates.frames();
         int count = Math.max(least, Math.round((float) frames / step));
-        return IntStream.range(0, count).map(i -> (2 * i + 1) * frames / (2 * count)).distinct();
+        return IntStream.range(0, count)
+                .map(i -> (2 * i + 1) * frames / (2 * count))
+                .distinct();
     }
 }

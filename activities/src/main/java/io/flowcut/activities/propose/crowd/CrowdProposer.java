@@ -1,19 +1,15 @@
 package io.flowcut.activities.propose.crowd;
 
-
-import io.flowcut.activities.objects.FrameObjects;
-import java.util.Map;
-import java.util.Optional;
-import io.flowcut.activities.image.FrameSize;
-
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.api.Proposer;
@@ -26,7 +22,6 @@ import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
-import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
@@ -34,7 +29,8 @@ import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntToDoubleFunction;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Proposes what the shipped instance network finds where motion misses and merges objects: small ones, and crowds. */
@@ -92,7 +88,7 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
     /** Stores the objects of each key frame. It goes on at the first chunk that is missing. */
     private StepStats find(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
         List<Integer> shots = new Shots(host.store(), keys).starts();
-        
+
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             PartWriter writer = new PartWriter(host.store(), keys.chunks(), chunk -> key(keys, chunk), shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
@@ -106,19 +102,23 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
                 }
                 searched.finished(0);
                 try (Candidates candidates = new Candidates(host, keys, part, moving)) {
-TiledInference inference = new TiledInference(network, host.runner(), searched);
-writer.add(records(new CrowdFinder(candidates, inference, config.instances()).process(), part, candidates.size()));
-}
+                    TiledInference inference = new TiledInference(network, host.runner(), searched);
+                    writer.add(records(
+                            new CrowdFinder(candidates, inference, config.instances()).process(),
+                            part,
+                            candidates.size()));
+                }
             }
             return StepStats.timed(Shots.STEP, time.seconds());
         }
     }
 
-/** @param found by key frames, which count from the first of the part */
-private static List<byte[]> records(Map<Integer, List<FrameObject>> found, FrameRange part, FrameSize size) {
-return IntStream.range(0, part.size())
-.mapToObj(t -> Optional.ofNullable(found.get(t)).map(objects -> new FrameObjects(part.first() + t, size.width(), size.height(), objects)))
-.map(new KeyFrameCodec()::encode)
-.toList();
-}
+    /** @param found by key frames, which count from the first of the part */
+    private static List<byte[]> records(Map<Integer, List<FrameObject>> found, FrameRange part, FrameSize size) {
+        return IntStream.range(0, part.size())
+                .mapToObj(t -> Optional.ofNullable(found.get(t))
+                        .map(objects -> new FrameObjects(part.first() + t, size.width(), size.height(), objects)))
+                .map(new KeyFrameCodec()::encode)
+                .toList();
+    }
 }

@@ -1,15 +1,14 @@
 package io.flowcut.activities.propose.crowd;
 
-
 import io.flowcut.activities.image.RgbImage;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Predicate;
 import io.flowcut.activities.objects.FrameObject;
-import java.util.Comparator;
 import io.flowcut.activities.objects.Rle;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,12 +40,15 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
     private static final double FADING = 0.9;
 
     static boolean isSmall(FrameObject object) {
-        return object.mask().area() < SMALL * object.mask().width() * object.mask().height();
+        return object.mask().area()
+                < SMALL * object.mask().width() * object.mask().height();
     }
 
     /** The masks of motion and the regions of objectness, the strongest first. */
     List<FrameObject> coarse() {
-        return Stream.concat(regions.stream(), moving.stream()).sorted(Comparator.comparingDouble(FrameObject::score).reversed()).toList();
+        return Stream.concat(regions.stream(), moving.stream())
+                .sorted(Comparator.comparingDouble(FrameObject::score).reversed())
+                .toList();
     }
 
     List<FrameObject> separateMovers() {
@@ -57,7 +59,8 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
     boolean isSmallAndSeparate(FrameObject object) {
         Rle box = Rle.ofBox(object.mask().box(), image.width(), image.height());
         Predicate<FrameObject> touched = other -> !isSmall(other) && Rle.intersection(other.mask(), box) > 0;
-        return isSmall(object) && (regions.stream().noneMatch(touched) || moving.stream().noneMatch(touched));
+        return isSmall(object)
+                && (regions.stream().noneMatch(touched) || moving.stream().noneMatch(touched));
     }
 
     boolean moves(FrameObject instance) {
@@ -66,7 +69,9 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
     }
 
     static long shared(FrameObject object, List<FrameObject> others) {
-        return others.stream().mapToLong(other -> Rle.intersection(object.mask(), other.mask())).sum();
+        return others.stream()
+                .mapToLong(other -> Rle.intersection(object.mask(), other.mask()))
+                .sum();
     }
 
     /**
@@ -78,8 +83,9 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
         List<FrameObject> all = new ArrayList<>(instances);
         for (FrameObject mover : separateMovers()) {
             List<FrameObject> inside = all.stream()
-                .filter(one -> Rle.intersection(one.mask(), mover.mask()) > OVERLAP * Math.min(one.mask().area(), mover.mask().area()))
-                .toList();
+                    .filter(one -> Rle.intersection(one.mask(), mover.mask())
+                            > OVERLAP * Math.min(one.mask().area(), mover.mask().area()))
+                    .toList();
             Optional<FrameObject> outlined = inside.isEmpty() ? standIn(mover, expected) : outline(mover, inside);
             outlined.ifPresent(one -> {
                 all.removeAll(inside);
@@ -91,9 +97,11 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
 
     private static Optional<FrameObject> standIn(FrameObject mover, List<FrameObject> expected) {
         return expected.stream()
-            .filter(one -> mover.score() > CONTINUES && one.mask().box().iou(mover.mask().box()) > CONTINUES)
-            .findFirst()
-            .map(one -> new FrameObject(mover.mask(), FADING * Math.min(UNSURE, one.score())).with(null, null, one.embedding()));
+                .filter(one -> mover.score() > CONTINUES
+                        && one.mask().box().iou(mover.mask().box()) > CONTINUES)
+                .findFirst()
+                .map(one -> new FrameObject(mover.mask(), FADING * Math.min(UNSURE, one.score()))
+                        .with(null, null, one.embedding()));
     }
 
     private static Optional<FrameObject> outline(FrameObject mover, List<FrameObject> inside) {

@@ -1,13 +1,13 @@
 package io.flowcut.activities.propose.crowd;
 
-import java.util.List;
-import java.util.stream.IntStream;
 import io.flowcut.activities.objects.FrameObject;
-import java.util.Map;
-import java.util.stream.Stream;
-import io.flowcut.activities.track.TrackCombination;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.track.TrackCombination;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Divides an instance that holds several of the key frame before or after it. The network merges neighbours for a moment far more often than objects unite. */
 final class MergedInstances {
@@ -40,14 +40,18 @@ final class MergedInstances {
     private static Stream<FrameObject> parts(FrameObject instance, List<FrameObject> expected) {
         Rle whole = instance.mask();
         List<FrameObject> parts = expected.stream()
-            .filter(part -> part.score() >= SURE && part.mask().area() > SMALLEST * whole.area() && part.mask().liesMostlyIn(whole))
-            .toList();
+                .filter(part -> part.score() >= SURE
+                        && part.mask().area() > SMALLEST * whole.area()
+                        && part.mask().liesMostlyIn(whole))
+                .toList();
         if (parts.size() < 2 || parts.stream().anyMatch(part -> part.mask().iou(whole) > WHOLE)) {
             return Stream.of(instance);
         }
-        List<Rle> shares = TrackCombination.divide(whole, parts.stream().map(FrameObject::mask).toList());
+        List<Rle> shares = TrackCombination.divide(
+                whole, parts.stream().map(FrameObject::mask).toList());
         return IntStream.range(0, parts.size())
-            .mapToObj(i -> new FrameObject(shares.get(i), FADING * parts.get(i).score()))
-            .filter(part -> part.mask().area() > 0);
+                .mapToObj(i ->
+                        new FrameObject(shares.get(i), FADING * parts.get(i).score()))
+                .filter(part -> part.mask().area() > 0);
     }
 }

@@ -1,15 +1,15 @@
 package io.flowcut.activities.propose.crowd;
 
-import java.util.Objects;
-import io.flowcut.activities.objects.BoxedMask;
-import io.flowcut.workflows.video.Box;
-import io.flowcut.activities.image.PlaneFilter;
-import io.flowcut.activities.objects.Rle;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
 import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** The connected regions of a mask, by the highest value of a plane in each. */
@@ -36,7 +36,8 @@ final class Peaks {
                 .limit(most)
                 .map(region -> {
                     int label = region.getKey();
-                    BoxedMask own = BoxedMask.where(Objects.requireNonNull(boxes.get(label)), width, pixel -> regions[pixel] == label);
+                    BoxedMask own = BoxedMask.where(
+                            Objects.requireNonNull(boxes.get(label)), width, pixel -> regions[pixel] == label);
                     return new Peak(own.inFrame(width, mask.height()), region.getValue());
                 })
                 .toList();

@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.crowd;
 
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.objects.Rle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,8 +29,6 @@ final class Resemblance {
     private static final double POWER = 0.8;
 
     private final List<Embedding> examples = new ArrayList<>();
-
-
 
     void confirm(FrameObject instance) {
         if (instance.score() >= EXAMPLE) {

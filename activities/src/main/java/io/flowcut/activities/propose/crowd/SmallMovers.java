@@ -1,22 +1,20 @@
 package io.flowcut.activities.propose.crowd;
 
-
-import org.bytedeco.opencv.opencv_core.Mat;
-import org.bytedeco.javacpp.FloatPointer;
+import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
+import java.util.List;
+import org.bytedeco.javacpp.FloatPointer;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.MatVector;
-import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.image.PlaneFilter;
 import org.bytedeco.opencv.opencv_core.Scalar;
 import org.bytedeco.opencv.opencv_core.Size;
-import java.util.List;
-import io.flowcut.activities.image.Plane;
-import io.flowcut.activities.image.FrameSize;
 
-import org.bytedeco.opencv.global.opencv_imgproc;
-import org.bytedeco.opencv.global.opencv_core;
-import org.bytedeco.opencv.opencv_core.MatVector;
 /**
  * Finds what moves and is too small for the optical flow. Coarse, median-filtered flow follows the camera and parallax, but not a small object. So what
  * differs from both an earlier and a later frame, after these are warped by that flow, is a small mover or noise.
@@ -53,7 +51,8 @@ final class SmallMovers {
         FrameSize size = frame.size().within(LONGEST_SIDE);
         try (Mat own = PlaneFilter.picture(frame, size.width(), size.height());
                 Mat change = unexplained(own, neighbours.get(0));
-                Mat noise = new Mat(); Mat ratio = new Mat();
+                Mat noise = new Mat();
+                Mat ratio = new Mat();
                 Size bySigma = new Size(0, 0);
                 Size surroundings = new Size(SURROUNDINGS, SURROUNDINGS)) {
             for (Neighbour neighbour : neighbours.subList(1, neighbours.size())) {
@@ -84,7 +83,8 @@ final class SmallMovers {
                 Mat below = new Mat();
                 Mat none = new Mat();
                 Scalar unused = new Scalar()) {
-            opencv_imgproc.remap(image, warped, places, none, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_TRANSPARENT, unused);
+            opencv_imgproc.remap(
+                    image, warped, places, none, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_TRANSPARENT, unused);
             opencv_imgproc.dilate(warped, above, none);
             opencv_imgproc.erode(warped, below, none);
             opencv_core.subtract(own, above, above);
@@ -111,7 +111,8 @@ final class SmallMovers {
         for (int pass = 0; pass < MEDIAN_PASSES; pass++) {
             opencv_imgproc.medianBlur(places, places, MEDIAN_SIDE);
         }
-        FloatPointer values = new FloatPointer(PlaneFilter.resize(places, width, height, opencv_imgproc.INTER_LINEAR).data());
+        FloatPointer values = new FloatPointer(PlaneFilter.resize(places, width, height, opencv_imgproc.INTER_LINEAR)
+                .data());
         float across = (float) width / flow.width();
         float down = (float) height / flow.height();
         float[] row = new float[2 * width];

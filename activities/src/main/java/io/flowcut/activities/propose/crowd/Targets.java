@@ -1,11 +1,11 @@
 package io.flowcut.activities.propose.crowd;
 
-import java.util.List;
-import io.flowcut.activities.objects.FrameObject;
-import java.util.ArrayList;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What the network is to look at in one frame: the instances that are expected there, and a few candidates that lie elsewhere. */
 final class Targets {

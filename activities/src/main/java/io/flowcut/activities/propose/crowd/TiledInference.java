@@ -1,35 +1,34 @@
 package io.flowcut.activities.propose.crowd;
 
-
-import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.step.FrameRunner;
-import java.util.ArrayList;
-import io.flowcut.activities.objects.FrameObjects;
-import java.util.Comparator;
-import io.flowcut.activities.objects.FrameObjectsCodec;
-import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.workflows.video.Box;
-import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.objects.Rle;
-import java.util.function.Consumer;
-import java.util.List;
+import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.step.StepProgress;
-import java.util.Iterator;
-
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.solo.InstanceNetwork;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
+import io.flowcut.activities.objects.FrameObjectsCodec;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.propose.crowd.TileLayout.Tile;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+
 /** Runs the instance network on the tiles of a frame, and keeps the best view of each instance. */
 record TiledInference(InstanceNetwork network, FrameRunner runner, StepProgress progress) {
     /** Weaker instances continue no track. */
-static final double WEAKEST = 0.25;
+    static final double WEAKEST = 0.25;
 
-/** Share of an instance from which better ones suppress it. */
-private static final double COVERED = 0.4;
+    /** Share of an instance from which better ones suppress it. */
+    private static final double COVERED = 0.4;
 
     /** The length along which a whole instance may touch the border of its tile, relative to the root of its area. */
-private static final double CONTACT = 0.4;
+    private static final double CONTACT = 0.4;
 
-private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
+    private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
 
     /**
      * @param whole instances that a tile shows completely
@@ -38,13 +37,13 @@ private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
     record Instances(List<FrameObject> whole, List<FrameObject> truncated) {}
 
     Instances process(RgbImage image, List<Tile> tiles) {
-        
+
         List<FrameObject> whole = new ArrayList<>();
         List<FrameObject> truncated = new ArrayList<>();
         Iterator<Tile> next = tiles.iterator();
         Consumer<byte[]> keep = record -> {
             Box window = next.next().window();
-Rle inside = withoutBorder(window, image.width(), image.height());
+            Rle inside = withoutBorder(window, image.width(), image.height());
             for (FrameObject one : CODEC.decode(record).objects()) {
                 Rle mask = one.mask().placed(window.left(), window.top(), image.width(), image.height());
                 long atBorder = mask.area() - Rle.intersection(mask, inside);
@@ -52,26 +51,33 @@ Rle inside = withoutBorder(window, image.width(), image.height());
             }
         };
         if (!tiles.isEmpty()) {
-            runner.runParts(new TileStep(network, image, tiles), tiles.size(), progress.attempt(), keep, () -> progress.finished(0));
+            runner.runParts(
+                    new TileStep(network, image, tiles),
+                    tiles.size(),
+                    progress.attempt(),
+                    keep,
+                    () -> progress.finished(0));
         }
         List<FrameObject> kept = distinct(whole, List.of());
         return new Instances(kept, distinct(truncated, kept));
     }
 
     /** Where a window ends with the frame, it cuts nothing off. */
-private static Rle withoutBorder(Box window, int width, int height) {
-Box inside = Box.between(
-window.left() + (window.left() > 0 ? 1 : 0), window.top() + (window.top() > 0 ? 1 : 0),
-window.right() - (window.right() < width ? 1 : 0), window.bottom() - (window.bottom() < height ? 1 : 0));
-return Rle.ofBox(inside, width, height);
-}
+    private static Rle withoutBorder(Box window, int width, int height) {
+        Box inside = Box.between(
+                window.left() + (window.left() > 0 ? 1 : 0),
+                window.top() + (window.top() > 0 ? 1 : 0),
+                window.right() - (window.right() < width ? 1 : 0),
+                window.bottom() - (window.bottom() < height ? 1 : 0));
+        return Rle.ofBox(inside, width, height);
+    }
 
-/** Leaves out what is a part or a group of better instances. */
+    /** Leaves out what is a part or a group of better instances. */
     private static List<FrameObject> distinct(List<FrameObject> instances, List<FrameObject> better) {
         List<FrameObject> kept = new ArrayList<>(better);
         instances.sort(Comparator.comparingDouble(FrameObject::score).reversed());
         for (FrameObject one : instances) {
-            
+
             if (FrameCandidates.shared(one, kept) < COVERED * one.mask().area()) {
                 kept.add(one);
             }
@@ -89,17 +95,23 @@ return Rle.ofBox(inside, width, height);
         @Override
         public List<byte[]> compute(List<Tile> inputs) {
             return inputs.stream().map(this::detect).map(CODEC::encode).toList();
-}
+        }
 
-private FrameObjects detect(Tile tile) {
-RgbImage window = image.cut(tile.window());
-return new FrameObjects(0, window.width(), window.height(), network.detect(window, tile.rows(), tile.columns(), WEAKEST));
-}
+        private FrameObjects detect(Tile tile) {
+            RgbImage window = image.cut(tile.window());
+            return new FrameObjects(
+                    0, window.width(), window.height(), network.detect(window, tile.rows(), tile.columns(), WEAKEST));
+        }
 
-/** The window, the owner of each of its pixels, and the network's buffers. */
+        /** The window, the owner of each of its pixels, and the network's buffers. */
         @Override
         public long bytes() {
-            return 11 * tiles.stream().mapToLong(tile -> tile.window().area()).max().orElse(0) + (64 << 20);
+            return 11
+                            * tiles.stream()
+                                    .mapToLong(tile -> tile.window().area())
+                                    .max()
+                                    .orElse(0)
+                    + (64 << 20);
         }
 
         @Override

@@ -1,13 +1,12 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.models.solo.InstanceNetwork;
-
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
@@ -48,32 +47,31 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
                 host.store(), key.input(starts.toString()).hex(), FrameRange[].class, choose));
     }
 
-boolean suits(FrameRange shot) {
-if (isBrief(shot)) {
-return false;
-}
-Verdict verdict = verdict(shot);
-return verdict.suits() || (verdict.isClose() && isConfirmed(shot));
-}
+    boolean suits(FrameRange shot) {
+        if (isBrief(shot)) {
+            return false;
+        }
+        Verdict verdict = verdict(shot);
+        return verdict.suits() || (verdict.isClose() && isConfirmed(shot));
+    }
 
-/** Whether subtraction is worth a try by the user, even if it does not suit the shot. */
-boolean nearlySuits(FrameRange shot) {
-return !isBrief(shot) && verdict(shot).mayWork();
-}
+    /** Whether subtraction is worth a try by the user, even if it does not suit the shot. */
+    boolean nearlySuits(FrameRange shot) {
+        return !isBrief(shot) && verdict(shot).mayWork();
+    }
 
-private boolean isBrief(FrameRange shot) {
-IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
-double duration = seconds.applyAsDouble(shot.end() - 1) - seconds.applyAsDouble(shot.first());
-return duration < BRIEF_SECONDS && shot.size() < BRIEF_FRAMES;
-}
+    private boolean isBrief(FrameRange shot) {
+        IntToDoubleFunction seconds = VideoIndex.seconds(keys.video(), host.store());
+        double duration = seconds.applyAsDouble(shot.end() - 1) - seconds.applyAsDouble(shot.first());
+        return duration < BRIEF_SECONDS && shot.size() < BRIEF_FRAMES;
+    }
 
-private boolean isConfirmed(FrameRange shot) {
-return StoredJson.computeIfAbsent(host.store(), key("second opinion", shot), Boolean.class, () -> {
-Scene scene = scene(shot);
-return look((size, read) -> new SecondOpinion(network).favoursSubtraction(scene, shot, read));
-});
-}
-
+    private boolean isConfirmed(FrameRange shot) {
+        return StoredJson.computeIfAbsent(host.store(), key("second opinion", shot), Boolean.class, () -> {
+            Scene scene = scene(shot);
+            return look((size, read) -> new SecondOpinion(network).favoursSubtraction(scene, shot, read));
+        });
+    }
 
     /** It is stored, so that each shot is judged once. */
     Verdict verdict(FrameRange shot) {

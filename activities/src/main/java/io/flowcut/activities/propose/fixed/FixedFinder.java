@@ -1,10 +1,9 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.models.solo.InstanceNetwork;
-
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.shots.VideoKeys;

@@ -1,10 +1,9 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.models.solo.InstanceNetwork;
-
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
@@ -44,12 +43,12 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
     @Override
     public List<Stage> stages() {
         Stage.Results results = (keys, part) -> List.of(key(keys, part));
-        Stage.Work find =
-                (keys, part, host, progress) -> new FixedFinder(host, keys, network).process(key(keys, part), part, progress);
+        Stage.Work find = (keys, part, host, progress) ->
+                new FixedFinder(host, keys, network).process(key(keys, part), part, progress);
         Stage subtraction = Stage.of(FixedFinder.STEP, Scope.PART, TaskQueues.CPU, results, find)
                 .reading(config.fixed());
-        Stage sampling = Stage.of(
-                RequestedMethod.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), this::sample);
+        Stage sampling =
+                Stage.of(RequestedMethod.Step.OBJECTS, Scope.VIDEO, config, (keys, chunk) -> List.of(), this::sample);
         // Where it chooses its shots, that has stored their scenes.
         return config.fixed().forced() ? List.of(sampling, subtraction) : List.of(subtraction);
     }
@@ -92,7 +91,8 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
 
     /** Prompts need flow, so a video that has some is decided shot by shot. */
     private Optional<PipelineConfig> alone(VideoKeys keys, Host host, StepProgress progress) {
-        boolean suits = !config.prompts().given() && new FixedCamera(keys, host, network, progress).suits(keys.wholeVideo());
+        boolean suits =
+                !config.prompts().given() && new FixedCamera(keys, host, network, progress).suits(keys.wholeVideo());
         return suits ? Optional.of(config.with(FixedConfig.WHOLE_VIDEO)) : Optional.empty();
     }
 
@@ -110,13 +110,13 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
     }
 
     @Override
-public Optional<String> advice(VideoKeys keys, Host host, StepProgress progress) {
-return !config.fixed().forced() && new FixedCamera(keys, host, network, progress).nearlySuits(keys.wholeVideo())
-? Optional.of("The camera seems to be fixed, so try --set fixed.camera=always first")
-: Optional.empty();
-}
+    public Optional<String> advice(VideoKeys keys, Host host, StepProgress progress) {
+        return !config.fixed().forced() && new FixedCamera(keys, host, network, progress).nearlySuits(keys.wholeVideo())
+                ? Optional.of("Background subtraction was nearly chosen, so if the camera is fixed, begin with --set fixed.camera=always")
+                : Optional.empty();
+    }
 
-/** Stores the scenes before the parts begin, each of which would else sample its whole shot. */
+    /** Stores the scenes before the parts begin, each of which would else sample its whole shot. */
     private StepStats sample(VideoKeys keys, FrameRange video, Host host, StepProgress progress) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             FixedCamera camera = new FixedCamera(keys, host, network, progress);

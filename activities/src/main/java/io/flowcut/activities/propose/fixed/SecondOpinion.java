@@ -1,12 +1,12 @@
 package io.flowcut.activities.propose.fixed;
 
-import java.util.function.IntFunction;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.activities.image.RgbImage;
-import java.util.Comparator;
-import io.flowcut.workflows.video.FrameRange;
-import java.util.List;
 import io.flowcut.activities.models.solo.InstanceNetwork;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * Decides a close {@link Verdict} by comparing what both methods find in a sample. The weakness of subtraction is that it finds pieces of objects, groups
@@ -38,11 +38,12 @@ record SecondOpinion(InstanceNetwork network) {
         double agreed = 0;
         for (int i = 0; i < FRAMES; i++) {
             RgbImage image = read.apply(shot.first() + (int) ((2L * i + 1) * shot.size() / (2 * FRAMES)));
-            PlanarImage frame = PlanarImage.of(image, scene.size(), scene.background().image().channels() == 1);
+            PlanarImage frame = PlanarImage.of(
+                    image, scene.size(), scene.background().image().channels() == 1);
             List<Candidate> largest = subtraction.candidates(subtraction.compare(frame)).stream()
-                .sorted(Comparator.comparingDouble(Candidate::volume).reversed())
-                .limit(BLOBS)
-                .toList();
+                    .sorted(Comparator.comparingDouble(Candidate::volume).reversed())
+                    .limit(BLOBS)
+                    .toList();
             for (Candidate one : largest) {
                 all += one.volume();
                 agreed += isInstance(one.blob().mask(scene.size(), image.size()).box(), image) ? one.volume() : 0;
@@ -54,8 +55,15 @@ record SecondOpinion(InstanceNetwork network) {
 
     private boolean isInstance(Box blob, RgbImage image) {
         int side = (int) (CROP * Math.max(blob.width(), blob.height()));
-        Box crop = blob.grown((side - blob.width()) / 2, (side - blob.height()) / 2).within(new Box(0, 0, image.width(), image.height()));
-        return crop.area() > 0 && network.detect(image.cut(crop), PATCHES, PATCHES, LEAST_SCORE).stream()
-            .anyMatch(instance -> instance.score() >= LEAST_SCORE && instance.mask().box().moved(crop.left(), crop.top()).iou(blob) > SAME);
+        Box crop = blob.grown((side - blob.width()) / 2, (side - blob.height()) / 2)
+                .within(new Box(0, 0, image.width(), image.height()));
+        return crop.area() > 0
+                && network.detect(image.cut(crop), PATCHES, PATCHES, LEAST_SCORE).stream()
+                        .anyMatch(instance -> instance.score() >= LEAST_SCORE
+                                && instance.mask()
+                                                .box()
+                                                .moved(crop.left(), crop.top())
+                                                .iou(blob)
+                                        > SAME);
     }
 }

@@ -30,9 +30,9 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     private static final double MOST_TURNOVER = 0.05;
 
     /** The factor by which a close verdict may miss these limits. */
-private static final double CLOSE = 1.75;
+    private static final double CLOSE = 1.75;
 
-/** That fewer objects stay for a whole shot says nothing. */
+    /** That fewer objects stay for a whole shot says nothing. */
     private static final int FEWEST_OF_POPULATION = 3;
 
     /** Compression alone changes the edges of a still image by nearly so many times the least difference that counts. */
@@ -94,17 +94,24 @@ private static final double CLOSE = 1.75;
     }
 
     /** Whether it suits, or would with wider limits. */
-@JsonIgnore
-boolean isClose() {
-return new Verdict(objects, 1 - (1 - explained) / CLOSE, clutter / CLOSE, mixture / CLOSE, unsteadiness / CLOSE, turnover / CLOSE).suits();
-}
+    @JsonIgnore
+    boolean isClose() {
+        return new Verdict(
+                        objects,
+                        1 - (1 - explained) / CLOSE,
+                        clutter / CLOSE,
+                        mixture / CLOSE,
+                        unsteadiness / CLOSE,
+                        turnover / CLOSE)
+                .suits();
+    }
 
-/** Whether subtraction can work at all. */
-boolean mayWork() {
-return isSteady() || isClose();
-}
+    /** Whether subtraction can work at all. */
+    boolean mayWork() {
+        return isSteady() || isClose();
+    }
 
-/** Whether objects explain the change before a quiet background. */
+    /** Whether objects explain the change before a quiet background. */
     @JsonIgnore
     boolean isSteady() {
         return explained > LEAST_EXPLAINED && clutter < MOST_CLUTTER;

@@ -59,6 +59,4 @@ final class Specks {
         }
         holes.forSmallRegions(SPECK * mask.area(), visitor);
     }
-
-
 }

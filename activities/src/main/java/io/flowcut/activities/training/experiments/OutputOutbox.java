@@ -33,6 +33,12 @@ public final class OutputOutbox implements AutoCloseable {
     /** Tag with the command that a run stands for, such as {@code flowcut label}. */
     public static final String COMMAND_TAG = "mlflow.source.name";
 
+    /** Tag with the description of a run, in Markdown. */
+    public static final String DESCRIPTION_TAG = "mlflow.note.content";
+
+    /** Tag with the folder that a run wrote to. */
+    public static final String OUTPUT_TAG = "flowcut.output";
+
     /** Tag with the digest of the labels or the dataset that a run made, or that a training read. */
     public static final String DIGEST_TAG = "flowcut.datasetDigest";
 

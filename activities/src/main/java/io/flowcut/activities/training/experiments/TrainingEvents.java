@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 
 /**
  * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
@@ -75,13 +76,16 @@ record TrainingEvents(
 
     private String name() {
         TrainingData data = state().first();
-        return "train " + request.training().name() + ": " + data.name() + ", " + data.segments() + " segments";
+        String name = request.training().name();
+        return "train " + name + ": " + (data.name().equals(name) ? "" : data.name() + ", ") + data.segments()
+                + " segments";
     }
 
     private RunStarted started() {
         Map<String, String> tags = tags(state().first());
         tags.put("flowcut.workflowId", workflow.id());
         tags.put("flowcut.workflowRunId", workflow.runId());
+        tags.put(OutputOutbox.OUTPUT_TAG, request.training().output());
         tags.put("flowcut.namespace", workflow.namespace());
         Optional<String> page = server.workflowPage(workflow);
         page.ifPresent(url -> tags.put("flowcut.workflowUrl", url));
@@ -89,7 +93,7 @@ record TrainingEvents(
         String link = page.map(url -> "[" + name + "](" + url + ")").orElse(name);
         String note =
                 "Training of a video instance segmentation model by FlowCut. Temporal workflow %s, namespace `%s`.";
-        tags.put("mlflow.note.content", note.formatted(link, workflow.namespace()));
+        tags.put(OutputOutbox.DESCRIPTION_TAG, note.formatted(link, workflow.namespace()));
         return new RunStarted(experiment, name(), state().begunMillis(), params(), tags, parent);
     }
 
@@ -128,6 +132,7 @@ record TrainingEvents(
             outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
         }
         outbox.append(key(), new MetricsLogged(metrics()));
+        outbox.append(key(), new MetricsLogged(curvesOfAllRounds()));
         List<String> atWork = new ArrayList<>();
         RoundState now = state().round();
         if (now.round() > state().finished().size()) {
@@ -174,6 +179,26 @@ record TrainingEvents(
             point.values().forEach((name, value) -> metrics.add(new MetricPoint(name, value, time, point.step())));
         }
         return new MetricsLogged(metrics);
+    }
+
+    /** The loss and the validations of the rounds one after the other. Their names differ from those of the metrics whose step is the round. */
+    private List<MetricPoint> curvesOfAllRounds() {
+        List<MetricsLogged> rounds = new ArrayList<>();
+        state().finished().forEach(round -> rounds.add(curve(Optional.of(round.curve()), round.last())));
+        if (state().round().round() > rounds.size()) {
+            rounds.add(curve(state().round().checkpoint(), state().round().last()));
+        }
+        List<MetricPoint> points = new ArrayList<>();
+        for (MetricsLogged round : rounds) {
+            long before = points.isEmpty() ? 0 : points.get(points.size() - 1).step();
+            for (MetricPoint point : round.points()) {
+                if (List.of(Curve.LOSS, Curve.AP50, Curve.SCORE).contains(point.key())) {
+                    String name = Curve.OF_ALL_ROUNDS + StringUtils.substringAfter(point.key(), "/");
+                    points.add(new MetricPoint(name, point.value(), point.timeMillis(), before + point.step()));
+                }
+            }
+        }
+        return points;
     }
 
     /** The metrics of every finished round on the run of the training, with the number of the round as step. */

@@ -40,6 +40,9 @@ public final class Curve {
     /** Name of the share of that time in which they waited for data. */
     public static final String DATA_WAIT = "wall/dataWaitShare";
 
+    /** Prefix of the curves that go through all rounds of a training. */
+    public static final String OF_ALL_ROUNDS = "curves/";
+
     private static final String MEDIA_TYPE = "application/jsonl";
 
     /** Bytes from which an object is left as it is and another one begun. */

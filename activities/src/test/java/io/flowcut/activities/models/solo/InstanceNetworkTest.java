@@ -32,7 +32,7 @@ class InstanceNetworkTest {
                 .extracting(one ->
                         one.mask().box().left() / 320 + 2 * (one.mask().box().top() / 180))
                 .containsExactlyInAnyOrder(0, 1, 2, 3);
-assertThat(network.detect(new RgbImage(640, 360, new byte[four.length]), 22, 40, 0.5)).isEmpty();
-
-        }
+        assertThat(network.detect(new RgbImage(640, 360, new byte[four.length]), 22, 40, 0.5))
+                .isEmpty();
+    }
 }

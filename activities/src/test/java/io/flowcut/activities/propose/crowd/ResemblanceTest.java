@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ResemblanceTest {
@@ -35,6 +34,4 @@ class ResemblanceTest {
     void nothingCountsWhereMotionConfirmsNothing() {
         assertThat(new Resemblance().rate(instance(0, 1, 0)).score()).isZero();
     }
-
-
 }

@@ -1,8 +1,5 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.testing.Runtimes;
-
 import static io.flowcut.activities.propose.fixed.Arena.Animal.dark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +11,9 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.ArtifactRef;
@@ -76,7 +75,10 @@ class FixedFinderTest {
             public void close() {}
         };
         try (FrameWorkers workers = new FrameWorkers(1, 1 << 30)) {
-            return new FixedFinder(new Host(store, null, new FrameRunner(workers), video -> source), KEYS, new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS))
+            return new FixedFinder(
+                            new Host(store, null, new FrameRunner(workers), video -> source),
+                            KEYS,
+                            new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS))
                     .process(key(part), part, progress);
         }
     }

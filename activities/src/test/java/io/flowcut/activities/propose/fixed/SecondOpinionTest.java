@@ -1,41 +1,47 @@
 package io.flowcut.activities.propose.fixed;
 
-import io.flowcut.activities.video.VideoIndex;
-import io.flowcut.activities.shots.VideoKeys;
-import io.flowcut.workflows.video.VideoInfo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.testing.LocalStorage;
+import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import io.flowcut.activities.testing.LocalStorage;
-import io.flowcut.activities.base.step.StepProgress;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.flowcut.activities.video.Host;
-import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Runtimes;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class SecondOpinionTest {
-@ParameterizedTest
-@CsvSource({"street/Videos/PETS09-S2L1.mp4,true", "subjects/Videos/ball.mp4,false"})
-void aCloseVerdictGoesToSubtractionOnlyWhereItsBlobsAreWholeObjects(String clip, boolean suits) {
-String uri = Golden.shared().resolve("data").resolve(clip).toUri().toString();
-try (Storage storage = new LocalStorage(new MemoryStore())) {
-VideoInfo video = new VideoProber(storage).probe(new VideoSource("clip", uri, Optional.empty())).view();
-VideoKeys keys = new VideoKeys(video, PipelineConfig.DEFAULT, "", "", false);
-Host host = new Host(storage.artifacts(), null, null, view -> VideoIndex.open(view, storage));
-InstanceNetwork network = new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS);
-FixedCamera camera = new FixedCamera(keys, host, network, StepProgress.UNSHOWN);
+    @ParameterizedTest
+    @CsvSource({"street/Videos/PETS09-S2L1.mp4,true", "subjects/Videos/ball.mp4,false"})
+    void aCloseVerdictGoesToSubtractionOnlyWhereItsBlobsAreWholeObjects(String clip, boolean suits) {
+        String uri = Golden.shared().resolve("data").resolve(clip).toUri().toString();
+        try (Storage storage = new LocalStorage(new MemoryStore())) {
+            VideoInfo video = new VideoProber(storage)
+                    .probe(new VideoSource("clip", uri, Optional.empty()))
+                    .view();
+            VideoKeys keys = new VideoKeys(video, PipelineConfig.DEFAULT, "", "", false);
+            Host host = new Host(storage.artifacts(), null, null, view -> VideoIndex.open(view, storage));
+            InstanceNetwork network = new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS);
+            FixedCamera camera = new FixedCamera(keys, host, network, StepProgress.UNSHOWN);
 
-assertThat(camera.verdict(keys.wholeVideo())).matches(verdict -> verdict.isClose() && !verdict.suits());
-assertThat(camera.suits(keys.wholeVideo())).isEqualTo(suits);
-assertThat(new FixedProposer(PipelineConfig.DEFAULT, network).advice(keys, host, StepProgress.UNSHOWN).orElseThrow()).contains("fixed.camera=always");
-}
-}
+            assertThat(camera.verdict(keys.wholeVideo())).matches(verdict -> verdict.isClose() && !verdict.suits());
+            assertThat(camera.suits(keys.wholeVideo())).isEqualTo(suits);
+            assertThat(new FixedProposer(PipelineConfig.DEFAULT, network)
+                            .advice(keys, host, StepProgress.UNSHOWN)
+                            .orElseThrow())
+                    .contains("fixed.camera=always");
+        }
+    }
 }
