@@ -260,6 +260,10 @@ final class MlflowServer implements AutoCloseable {
             Optional<String> experiment = readableExperiment(other.experiment());
             Optional<Run> found = experiment.flatMap(id -> findRun(id, other.key()));
             found.ifPresent(one -> ids.add(one.id()));
+            if (linked.role().equals(RunsLinked.TRAINING)) {
+                found.flatMap(loggedModels()::of)
+                        .ifPresent(model -> loggedModels().addOutput(run, model));
+            }
             String search = "/runs?searchFilter=" + encode(filter(other.key()));
             String target = found.map(one -> path(one.experiment(), "/runs/" + one.id() + "?"))
                     .orElseGet(() -> path(experiment.orElse(run.experiment()), search + "&"));
@@ -310,7 +314,11 @@ final class MlflowServer implements AutoCloseable {
 
     /** @param alive called as the file goes; what it throws ends the upload */
     void logArtifact(Run run, Path file, String artifactPath, Runnable alive) {
-        String folder = run.artifacts();
+        upload(run.artifacts(), file, artifactPath, alive);
+    }
+
+    /** The same into any folder of artifacts, by its URI. */
+    void upload(String folder, Path file, String artifactPath, Runnable alive) {
         if (folder.startsWith(ArtifactProxy.SCHEME)) {
             proxy.upload(folder, artifactPath, file, alive);
         } else if (uploader.accepts(folder)) {
@@ -333,6 +341,10 @@ final class MlflowServer implements AutoCloseable {
         Map<String, ?> input =
                 Map.of("dataset", described, "tags", tagList(Map.of("mlflow.data.context", dataset.context())));
         client.post("runs/log-inputs", Map.of("run_id", run, "datasets", List.of(input)));
+    }
+
+    LoggedModels loggedModels() {
+        return new LoggedModels(client, connection);
     }
 
     ModelRegistry registry() {

@@ -109,9 +109,10 @@ final class ModelRegistry {
     /**
      * Makes a version, once for each run, and makes it the champion where it is the better one.
      *
+     * @param logged its id among the {@link LoggedModels}
      * @return what a user would not expect, and what to use instead
      */
-    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
         try {
             ensureModel(model.name());
         } catch (RefusedException e) {
@@ -123,7 +124,7 @@ final class ModelRegistry {
                     + "; the same training with another name registers it without training again (" + e.getMessage()
                     + ")");
         }
-        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model));
+        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model, logged));
         try {
             return chooseChampion(model, version);
         } catch (RefusedException e) {
@@ -169,17 +170,18 @@ final class ModelRegistry {
                 .anyMatch(version -> version.getSource().matches(".*/" + TrackingEvent.ModelRegistered.FOLDER + "/?"));
     }
 
-    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
         Map<String, String> tags = new HashMap<>(model.tags());
         tags.put(FIGURE_TAG, model.figure());
         tags.put(JUDGED_ON_TAG, model.judgedOn());
         model.value().ifPresent(value -> tags.put(VALUE_TAG, Double.toString(value)));
-        Map<String, ?> request = Map.of(
+        Map<String, Object> request = new HashMap<>(Map.of(
                 "name", model.name(),
                 "source", run.artifacts() + "/" + model.artifactPath(),
                 "run_id", run.id(),
                 "description", model.description(),
-                "tags", MlflowServer.tagList(tags));
+                "tags", MlflowServer.tagList(tags)));
+        logged.ifPresent(id -> request.put("model_id", id));
         return client.post("model-versions/create", request)
                 .at("/model_version/version")
                 .asText();

@@ -80,7 +80,7 @@ final class Push {
             if (skipped.test(entry.event())) {
                 outbox.markSent(runKey, entry.end());
             } else if (putBack.stream().anyMatch(earlier -> waitsFor(entry.event(), earlier))
-                    || !sent(run, started, entry.event())) {
+                    || !sent(runKey, run, started, entry.event())) {
                 putBack.add(entry.event());
                 outbox.putBack(runKey, entry);
             } else {
@@ -133,12 +133,12 @@ final class Push {
     }
 
     /** Returns whether the event is done with. */
-    private boolean sent(MlflowServer.Run run, RunStarted started, TrackingEvent event) {
+    private boolean sent(String runKey, MlflowServer.Run run, RunStarted started, TrackingEvent event) {
         if (event instanceof ArtifactLogged artifact) {
             return uploaded(run, artifact);
         }
         try {
-            send(run, started, event);
+            send(runKey, run, started, event);
             return true;
         } catch (ServerAwayException e) {
             throw e;
@@ -184,7 +184,7 @@ final class Push {
         }
     }
 
-    private void send(MlflowServer.Run run, RunStarted started, TrackingEvent event) {
+    private void send(String runKey, MlflowServer.Run run, RunStarted started, TrackingEvent event) {
         if (event instanceof MetricsLogged metrics) {
             server.logMetrics(run.id(), metrics.points());
         } else if (event instanceof TagsSet set) {
@@ -192,12 +192,28 @@ final class Push {
         } else if (event instanceof DatasetLogged dataset) {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
-            server.registry().register(run, model).ifPresent(leftOut::add);
+            Optional<String> logged =
+                    server.loggedModels().ensure(run, model.name(), folder -> uploadModel(runKey, folder));
+            server.registry().register(run, model, logged).ifPresent(leftOut::add);
         } else if (event instanceof RunsLinked linked) {
             server.link(run, started, linked);
         } else if (event instanceof RunEnded ended) {
             server.endRun(run.id(), ended.status(), ended.endMillis());
         }
         // RunStarted: ensureRun has done it.
+    }
+
+    /** A logged model has a folder of its own, beside those of the runs. */
+    private void uploadModel(String runKey, String folder) {
+        for (TrackingEvent event :
+                outbox.all(runKey).stream().map(Outbox.Entry::event).distinct().toList()) {
+            if (event instanceof ArtifactLogged file && file.isOfModel()) {
+                server.upload(
+                        folder,
+                        outbox.file(file),
+                        file.artifactPath().substring(ModelRegistered.FOLDER.length() + 1),
+                        alive);
+            }
+        }
     }
 }

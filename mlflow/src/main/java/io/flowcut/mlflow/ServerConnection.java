@@ -136,7 +136,15 @@ final class ServerConnection implements AutoCloseable {
      * @throws RefusedException when it answers with an error
      */
     String send(String path, @Nullable String json) {
-        return call(callName(path), HttpUrl.get(name() + "/api/2.0/mlflow/" + path), json);
+        return call(callName(path), api(path), json);
+    }
+
+    void patch(String path, Map<String, ?> content) {
+        call(path, request(api(path)).patch(RequestBody.create(json(content), JSON)));
+    }
+
+    private HttpUrl api(String path) {
+        return HttpUrl.get(name() + "/api/2.0/mlflow/" + path);
     }
 
     static String callName(String path) {
@@ -172,8 +180,10 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private String call(String what, HttpUrl target, @Nullable String json) {
-        Request.Builder request =
-                json == null ? request(target) : request(target).post(RequestBody.create(json, JSON));
+        return call(what, json == null ? request(target) : request(target).post(RequestBody.create(json, JSON)));
+    }
+
+    private String call(String what, Request.Builder request) {
         try (Response response = execute(http, request.build())) {
             answeredDirectly = response.priorResponse() == null;
             String answer = response.body().string();

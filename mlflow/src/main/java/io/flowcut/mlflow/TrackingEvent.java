@@ -137,6 +137,9 @@ public sealed interface TrackingEvent {
      * @param role what they made, one word such as {@code labels}
      */
     record RunsLinked(String role, List<LinkedRun> runs) implements TrackingEvent {
+        /** The role of a training that is a stage of this run, so that its model is this run's too. */
+        public static final String TRAINING = "training";
+
         public RunsLinked {
             runs = List.copyOf(runs);
         }

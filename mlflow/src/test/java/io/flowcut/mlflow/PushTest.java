@@ -324,4 +324,15 @@ class PushTest {
         assertThat(calls[0]).isEqualTo(refusals + 1);
         assertThat(Thread.interrupted()).isFalse();
     }
+
+    @Test
+    void aServerWithoutLoggedModelsStillGetsTheVersion() {
+        outbox.append(RUN, new ModelRegistered("m", "model", "", "val/AP50", Optional.of(0.5), "d", Map.of()));
+        server.on("logged-models", exchange -> FakeMlflow.answer(exchange, 404, "Not Found"));
+
+        assertThat(push().warning(trouble -> trouble)).isEmpty();
+        assertThat(server.requests("model-versions/create"))
+                .singleElement()
+                .matches(request -> !request.text().contains("model_id"));
+    }
 }

@@ -190,7 +190,7 @@ public final class SelfTrainingRun {
                 .toList();
         if (!curves.isEmpty()) {
             outbox.append(stages.job(), new MetricsLogged(curves));
-            outbox.append(stages.job(), new RunsLinked("model", List.of(stage)));
+            outbox.append(stages.job(), new RunsLinked(RunsLinked.TRAINING, List.of(stage)));
         }
     }
 

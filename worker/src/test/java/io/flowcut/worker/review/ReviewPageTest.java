@@ -510,9 +510,9 @@ class ReviewPageTest {
                 browser.clickFrame(corner[0], corner[1], false);
             }
             browser.awaitCount("dialog.question", 1);
-browser.type("centre", Keys.ENTER);
-browser.await("dialog.question", "Another zone is called centre");
-answer("nest", "zone nest");
+            browser.type("centre", Keys.ENTER);
+            browser.await("dialog.question", "Another zone is called centre");
+            answer("nest", "zone nest");
             awaitFigure("nest", 32, 20, 96, 20, 32, 80);
             manual.press("Region");
             manual.press("Circle");

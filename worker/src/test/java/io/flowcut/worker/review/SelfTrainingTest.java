@@ -190,6 +190,7 @@ class SelfTrainingTest {
         assertThat(value(parent, "metrics", "curves/loss").asDouble()).isPositive();
         assertThat(value(parent, "tags", "mlflow.note.content").asText()).contains(OUT, "/runs/");
         assertThat(value(parent, "tags", "flowcut.failure").isMissingNode()).isTrue();
+        assertThat(parent.at("/outputs/model_outputs")).hasSize(1);
         assertThat(parent.at("/inputs/dataset_inputs").size()).isGreaterThanOrEqualTo(2);
         assertThat(runs.valueStream()
                         .filter(run -> value(run, "tags", "mlflow.parentRunId").equals(parent.at("/info/run_id")))

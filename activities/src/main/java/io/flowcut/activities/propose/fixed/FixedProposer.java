@@ -112,7 +112,8 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
     @Override
     public Optional<String> advice(VideoKeys keys, Host host, StepProgress progress) {
         return !config.fixed().forced() && new FixedCamera(keys, host, network, progress).nearlySuits(keys.wholeVideo())
-                ? Optional.of("Background subtraction was nearly chosen, so if the camera is fixed, begin with --set fixed.camera=always")
+                ? Optional.of(
+                        "Background subtraction was nearly chosen, so if the camera is fixed, begin with --set fixed.camera=always")
                 : Optional.empty();
     }
 

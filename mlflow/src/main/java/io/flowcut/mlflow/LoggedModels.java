@@ -1,0 +1,68 @@
+package io.flowcut.mlflow;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The models that MLflow 3 lists under an experiment and its runs. Older servers have none, and lose nothing else. */
+record LoggedModels(RoutedClient client, ServerConnection connection) {
+    private static final String READY = "LOGGED_MODEL_READY";
+
+    private static final Logger log = LoggerFactory.getLogger(LoggedModels.class);
+
+    /**
+     * Makes the model of a run, once, and returns its id.
+     *
+     * @param upload puts the model's files into the folder with this URI
+     */
+    Optional<String> ensure(MlflowServer.Run run, String name, Consumer<String> upload) {
+        try {
+            JsonNode model = of(run).map(id -> client.get("logged-models/" + id, Map.of()))
+                    .orElseGet(() -> create(run, name))
+                    .at("/model/info");
+            String id = model.path("model_id").asText();
+            if (!id.isEmpty() && !model.path("status").asText().equals(READY)) {
+                addOutput(run, id);
+                upload.accept(model.path("artifact_uri").asText());
+                connection.patch("logged-models/" + id, Map.of("model_id", id, "status", READY));
+            }
+            return Optional.of(id).filter(known -> !known.isEmpty());
+        } catch (RefusedException e) {
+            if (e.mayPass()) {
+                throw e;
+            }
+            log.info("the model is not listed among those of the experiment: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private JsonNode create(MlflowServer.Run run, String name) {
+        // The registry allows more characters in a name.
+        String allowed = name.replaceAll("[.%\"'/:]", "_");
+        return client.post(
+                "logged-models", Map.of("experiment_id", run.experiment(), "source_run_id", run.id(), "name", allowed));
+    }
+
+    /** The id of the model that a run has made. */
+    Optional<String> of(MlflowServer.Run run) {
+        return outputs(run).stream().findFirst();
+    }
+
+    void addOutput(MlflowServer.Run run, String model) {
+        if (!outputs(run).contains(model)) {
+            client.post(
+                    "runs/outputs",
+                    Map.of("run_id", run.id(), "models", List.of(Map.of("model_id", model, "step", 0))));
+        }
+    }
+
+    private List<String> outputs(MlflowServer.Run run) {
+        return client.get("runs/get", Map.of("run_id", run.id()))
+                .at("/run/outputs")
+                .findValuesAsText("model_id");
+    }
+}
