@@ -9,17 +9,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The models that MLflow 3 lists under an experiment and its runs. Older servers have none, and lose nothing else. */
-record LoggedModels(RoutedClient client, ServerConnection connection) {
+final class LoggedModels {
     private static final String READY = "LOGGED_MODEL_READY";
 
     private static final Logger log = LoggerFactory.getLogger(LoggedModels.class);
 
+private final RoutedClient client;
+private final ServerConnection connection;
+
+LoggedModels(RoutedClient client, ServerConnection connection) {
+this.client = client;
+this.connection = connection;
+}
+
     /**
-     * Makes the model of a run, once, and returns its id.
+     * Makes the model of a run, once.
      *
      * @param upload puts the model's files into the folder with this URI
      */
-    Optional<String> ensure(MlflowServer.Run run, String name, Consumer<String> upload) {
+    void ensure(MlflowServer.Run run, String name, Consumer<String> upload) {
         try {
             JsonNode model = of(run).map(id -> client.get("logged-models/" + id, Map.of()))
                     .orElseGet(() -> create(run, name))
@@ -30,13 +38,13 @@ record LoggedModels(RoutedClient client, ServerConnection connection) {
                 upload.accept(model.path("artifact_uri").asText());
                 connection.patch("logged-models/" + id, Map.of("model_id", id, "status", READY));
             }
-            return Optional.of(id).filter(known -> !known.isEmpty());
+            
         } catch (RefusedException e) {
             if (e.mayPass()) {
                 throw e;
             }
             log.info("the model is not listed among those of the experiment: {}", e.getMessage());
-            return Optional.empty();
+            
         }
     }
 

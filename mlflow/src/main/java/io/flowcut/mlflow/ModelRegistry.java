@@ -109,10 +109,9 @@ final class ModelRegistry {
     /**
      * Makes a version, once for each run, and makes it the champion where it is the better one.
      *
-     * @param logged its id among the {@link LoggedModels}
      * @return what a user would not expect, and what to use instead
      */
-    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
+    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
         try {
             ensureModel(model.name());
         } catch (RefusedException e) {
@@ -124,7 +123,7 @@ final class ModelRegistry {
                     + "; the same training with another name registers it without training again (" + e.getMessage()
                     + ")");
         }
-        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model, logged));
+        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model));
         try {
             return chooseChampion(model, version);
         } catch (RefusedException e) {
@@ -170,18 +169,17 @@ final class ModelRegistry {
                 .anyMatch(version -> version.getSource().matches(".*/" + TrackingEvent.ModelRegistered.FOLDER + "/?"));
     }
 
-    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
+    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
         Map<String, String> tags = new HashMap<>(model.tags());
         tags.put(FIGURE_TAG, model.figure());
         tags.put(JUDGED_ON_TAG, model.judgedOn());
         model.value().ifPresent(value -> tags.put(VALUE_TAG, Double.toString(value)));
-        Map<String, Object> request = new HashMap<>(Map.of(
+        Map<String, ?> request = Map.of(
                 "name", model.name(),
                 "source", run.artifacts() + "/" + model.artifactPath(),
                 "run_id", run.id(),
                 "description", model.description(),
-                "tags", MlflowServer.tagList(tags)));
-        logged.ifPresent(id -> request.put("model_id", id));
+                "tags", MlflowServer.tagList(tags));
         return client.post("model-versions/create", request)
                 .at("/model_version/version")
                 .asText();

@@ -192,10 +192,9 @@ final class Push {
         } else if (event instanceof DatasetLogged dataset) {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
-            Optional<String> logged =
-                    server.loggedModels().ensure(run, model.name(), folder -> uploadModel(runKey, folder));
-            server.registry().register(run, model, logged).ifPresent(leftOut::add);
-        } else if (event instanceof RunsLinked linked) {
+            server.registry().register(run, model).ifPresent(leftOut::add);
+server.loggedModels().ensure(run, model.name(), folder -> uploadModel(runKey, folder));
+} else if (event instanceof RunsLinked linked) {
             server.link(run, started, linked);
         } else if (event instanceof RunEnded ended) {
             server.endRun(run.id(), ended.status(), ended.endMillis());

@@ -166,8 +166,8 @@ class MlflowServerTest {
                         server.ensureRun("model-" + i, new RunStarted("models", "r" + i, 1, Map.of(), Map.of()));
                 server.logArtifact(run, file, "model/MLmodel", () -> {});
                 // Twice, as after a kill.
-                server.registry().register(run, model(figures.get(i), judgedOn.get(i)), Optional.empty());
-                server.registry().register(run, model(figures.get(i), judgedOn.get(i)), Optional.empty());
+                server.registry().register(run, model(figures.get(i), judgedOn.get(i)));
+                server.registry().register(run, model(figures.get(i), judgedOn.get(i)));
                 assertThat(champion()).isEqualTo(champions.get(i));
             }
         }

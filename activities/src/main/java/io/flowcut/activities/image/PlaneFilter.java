@@ -1,5 +1,7 @@
 package io.flowcut.activities.image;
 
+import java.util.function.IntConsumer;
+
 import io.flowcut.activities.objects.BinaryMask;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.FloatPointer;
@@ -69,7 +71,23 @@ public final class PlaneFilter {
         }
     }
 
-    /** Colours in [0, 1] to CIE Lab: L in [0, 100], a and b about -127 to 127. */
+    /** Visits the pixels of the connected regions whose area is below a limit. */
+    public static void forSmallRegions(BinaryMask mask, double small, IntConsumer visitor) {
+        mask.box().ifPresent(box -> {
+            int[] regions = regions(mask.cut(box).pixels(), box.width(), box.height());
+            int[] areas = new int[regions.length + 1];
+            for (int region : regions) {
+                areas[region]++;
+            }
+            for (int i = 0; i < regions.length; i++) {
+                if (regions[i] > 0 && areas[regions[i]] < small) {
+                    visitor.accept((box.top() + i / box.width()) * mask.width() + box.left() + i % box.width());
+                }
+            }
+        });
+    }
+
+/** Colours in [0, 1] to CIE Lab: L in [0, 100], a and b about -127 to 127. */
     public static float[] lab(float[] rgb, int width, int height) {
         try (Mat colours = mat(rgb, width, height, 3)) {
             opencv_imgproc.cvtColor(colours, colours, opencv_imgproc.COLOR_RGB2Lab);

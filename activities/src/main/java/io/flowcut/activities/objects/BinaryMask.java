@@ -1,10 +1,8 @@
 package io.flowcut.activities.objects;
 
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /**
@@ -117,21 +115,5 @@ public record BinaryMask(int width, int height, byte[] pixels) {
             }
         }
         return bottom == 0 ? Optional.empty() : Optional.of(new Box(left, top, right - left, bottom - top));
-    }
-
-    /** Visits the pixels of the connected regions whose area is below a limit. */
-    public void forSmallRegions(double small, IntConsumer visitor) {
-        box().ifPresent(box -> {
-            int[] regions = PlaneFilter.regions(cut(box).pixels(), box.width(), box.height());
-            int[] areas = new int[regions.length + 1];
-            for (int region : regions) {
-                areas[region]++;
-            }
-            for (int i = 0; i < regions.length; i++) {
-                if (regions[i] > 0 && areas[regions[i]] < small) {
-                    visitor.accept((box.top() + i / box.width()) * width + box.left() + i % box.width());
-                }
-            }
-        });
     }
 }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.track;
 
+import io.flowcut.activities.objects.BoxedMask;
+
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
@@ -41,12 +43,13 @@ public final class CrossCheck {
     /** Share of a track that better instances must cover. */
     private static final double COVERED = 0.25;
 
-    /** The scores below which a track is weak, and below which a track of instances is no evidence. */
-    private static final double WEAK = 0.4;
+    /** Share of a large track's score that an unsure instance needs to divide it. */
+private static final double CREDIBLE = 0.7;
 
-    private static final double WEAKEST_INSTANCE = 0.35;
+/** The score below which a track is weak. */
+private static final double WEAK = 0.4;
 
-    private final List<Track> instances;
+private final List<Track> instances;
     private final MasksByFrame<Track> instanceMasks;
     private final MaskSpill spill;
     private final Runnable alive;
@@ -54,14 +57,20 @@ public final class CrossCheck {
     /** @param alive run for each mask */
     public CrossCheck(List<Track> instances, MaskSpill spill, Runnable alive) {
         this.instances = instances.stream()
-                .filter(track -> track.score() >= WEAKEST_INSTANCE)
+                .filter(track -> track.score() >= WEAK || isSmall(track))
                 .toList();
         this.spill = spill;
         this.alive = alive;
         instanceMasks = new MasksByFrame<>(this.instances, Track::masks);
     }
 
-    public List<Track> process(List<Track> tracks) {
+    /** Small objects score low even where they are right. A large instance with a low score is a piece of a group. */
+private static boolean isSmall(Track track) {
+Rle middle = track.masks().get(track.masks().size() / 2).mask();
+return RigidMask.isSmall(BoxedMask.of(middle), middle.width(), middle.height());
+}
+
+public List<Track> process(List<Track> tracks) {
         long scene = Stream.concat(tracks.stream(), instances.stream())
                 .flatMap(track -> track.masks().stream())
                 .map(mask -> {
@@ -132,7 +141,9 @@ public final class CrossCheck {
                         one -> one.getValue() * (instances.get(one.getKey()).score() - track.score()))
                 .sum();
         boolean large = area >= LARGE * scene * track.masks().size();
-        return !(covered > COVERED * area && lead > 0) && foreign(inside, large) <= FOREIGN * area;
+        double credible = Math.min(TrackCombination.SURE, CREDIBLE * track.score());
+inside.keySet().removeIf(index -> large && instances.get(index).score() < credible);
+return !(covered > COVERED * area && lead > 0) && foreign(inside, large) <= FOREIGN * area;
     }
 
     /** The pixels of other objects than the largest. That may be several instances, one after the other. */

@@ -44,18 +44,24 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     /**
      * @param steps key frames since it was seen
      * @param velocity x and y, in pixels of the image for each step
+     * @param counts whether objects are looked for there
      */
-    record Course(BoxedMask seen, int steps, double[] velocity) {
+    record Course(BoxedMask seen, int steps, double[] velocity, boolean counts) {
+Course next() {
+return new Course(seen, steps + 1, velocity, counts);
+}
+
         BoxedMask expected() {
             return seen.moved(steps * velocity[0], steps * velocity[1]);
         }
     }
 
     /** @param back flow to the frame before */
-    static RigidMask of(FrameObject object, int columns, Optional<FlowField> back) {
+    static RigidMask of(FrameObject object, int columns, Optional<FlowField> back, TrackingRules rules) {
         BoxedMask mask = BoxedMask.of(object.mask());
         double scale = (double) columns / object.mask().width();
-        return new RigidMask(object, mask, moved(mask, back, scale), scale, new Course(mask, 0, new double[2]));
+        boolean counts = rules.usesVelocity() && isSmall(mask, object.mask().width(), object.mask().height());
+return new RigidMask(object, mask, moved(mask, back, scale), scale, new Course(mask, 0, new double[2], counts));
     }
 
     @Override
@@ -65,7 +71,7 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
                 moved(mask, forward, scale),
                 mask,
                 scale,
-                new Course(course.seen(), course.steps() + 1, course.velocity()));
+                course.next());
     }
 
     @Override
@@ -109,7 +115,7 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     public double likeness(Footprint found) {
         RigidMask other = (RigidMask) found;
         double overlap = (overlap(mask, other.mask) + overlap(earlier, other.earlier)) / 2;
-        if (isSmall(mask, object.mask().width(), object.mask().height())) {
+        if (course.counts()) {
             overlap = Math.max(overlap, BY_VELOCITY * overlap(course.expected(), other.mask));
         }
         if (overlap == 0) {

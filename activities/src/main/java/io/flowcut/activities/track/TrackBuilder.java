@@ -136,7 +136,7 @@ public final class TrackBuilder {
         List<Found> found = new ArrayList<>();
         for (FrameObject object : masks.objects()) {
             Footprint cells =
-                    rules.keyFrames() ? RigidMask.of(object, columns, back) : GridMask.of(object.mask(), columns, rows);
+                    rules.keyFrames() ? RigidMask.of(object, columns, back, rules) : GridMask.of(object.mask(), columns, rows);
             if (cells.area() > 0) {
                 found.add(new Found(object, cells, Optional.ofNullable(identified.get(object.identity()))));
             }
@@ -224,7 +224,7 @@ public final class TrackBuilder {
 
     private boolean isConfident(Tracklet tracklet) {
         return switch (rules.input()) {
-            case KEY_FRAMES -> tracklet.bestMaskScore() >= CONFIDENT;
+            case KEY_FRAMES, SMALL_OBJECTS -> tracklet.bestMaskScore() >= CONFIDENT;
             // Over all frames, most false objects would be confident once.
             case INDIVIDUALS -> tracklet.meanMaskScore() >= CONFIDENT;
             case EVERY_FRAME, PROMPTS, BLOBS -> true;

@@ -68,7 +68,7 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
 
     @Override
     public TrackingRules tracking() {
-        return TrackingRules.KEY_FRAMES;
+        return TrackingRules.SMALL_OBJECTS;
     }
 
     @Override

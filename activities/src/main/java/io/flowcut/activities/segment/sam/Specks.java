@@ -19,7 +19,7 @@ final class Specks {
     private Specks() {}
 
     static void remove(BinaryMask mask) {
-        mask.forSmallRegions(SPECK * mask.area(), pixel -> mask.pixels()[pixel] = 0);
+        PlaneFilter.forSmallRegions(mask, SPECK * mask.area(), pixel -> mask.pixels()[pixel] = 0);
     }
 
     /** A mask without the parts that are thinner than twice the radius, and without pieces that are small beside the rest. */
@@ -45,7 +45,7 @@ final class Specks {
             inside[i] = away[place.applyAsInt(i)] <= radius + 1 ? inside[i] : 0;
         }
         box.paste(inside, mask.pixels(), mask.width());
-        mask.forSmallRegions(PIECE * mask.area(), pixel -> mask.pixels()[pixel] = 0);
+        PlaneFilter.forSmallRegions(mask, PIECE * mask.area(), pixel -> mask.pixels()[pixel] = 0);
         return Rle.encode(mask);
     }
 
@@ -57,6 +57,6 @@ final class Specks {
         for (int pixel = 0; pixel < holes.pixels().length; pixel++) {
             holes.pixels()[pixel] ^= mask.pixels()[pixel];
         }
-        holes.forSmallRegions(SPECK * mask.area(), visitor);
+        PlaneFilter.forSmallRegions(holes, SPECK * mask.area(), visitor);
     }
 }
