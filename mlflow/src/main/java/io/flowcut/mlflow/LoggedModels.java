@@ -14,13 +14,13 @@ final class LoggedModels {
 
     private static final Logger log = LoggerFactory.getLogger(LoggedModels.class);
 
-private final RoutedClient client;
-private final ServerConnection connection;
+    private final RoutedClient client;
+    private final ServerConnection connection;
 
-LoggedModels(RoutedClient client, ServerConnection connection) {
-this.client = client;
-this.connection = connection;
-}
+    LoggedModels(RoutedClient client, ServerConnection connection) {
+        this.client = client;
+        this.connection = connection;
+    }
 
     /**
      * Makes the model of a run, once.
@@ -38,13 +38,12 @@ this.connection = connection;
                 upload.accept(model.path("artifact_uri").asText());
                 connection.patch("logged-models/" + id, Map.of("model_id", id, "status", READY));
             }
-            
+
         } catch (RefusedException e) {
             if (e.mayPass()) {
                 throw e;
             }
             log.info("the model is not listed among those of the experiment: {}", e.getMessage());
-            
         }
     }
 

@@ -331,7 +331,6 @@ class PushTest {
         server.on("logged-models", exchange -> FakeMlflow.answer(exchange, 404, "Not Found"));
 
         assertThat(push().warning(trouble -> trouble)).isEmpty();
-        assertThat(server.requests("model-versions/create"))
-                .hasSize(1);
+        assertThat(server.requests("model-versions/create")).hasSize(1);
     }
 }

@@ -1,8 +1,7 @@
 package io.flowcut.activities.image;
 
-import java.util.function.IntConsumer;
-
 import io.flowcut.activities.objects.BinaryMask;
+import java.util.function.IntConsumer;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.IntPointer;
@@ -87,7 +86,7 @@ public final class PlaneFilter {
         });
     }
 
-/** Colours in [0, 1] to CIE Lab: L in [0, 100], a and b about -127 to 127. */
+    /** Colours in [0, 1] to CIE Lab: L in [0, 100], a and b about -127 to 127. */
     public static float[] lab(float[] rgb, int width, int height) {
         try (Mat colours = mat(rgb, width, height, 3)) {
             opencv_imgproc.cvtColor(colours, colours, opencv_imgproc.COLOR_RGB2Lab);

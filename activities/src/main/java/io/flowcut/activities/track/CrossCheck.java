@@ -1,7 +1,6 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.activities.objects.BoxedMask;
-
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
@@ -44,12 +43,12 @@ public final class CrossCheck {
     private static final double COVERED = 0.25;
 
     /** Share of a large track's score that an unsure instance needs to divide it. */
-private static final double CREDIBLE = 0.7;
+    private static final double CREDIBLE = 0.7;
 
-/** The score below which a track is weak. */
-private static final double WEAK = 0.4;
+    /** The score below which a track is weak. */
+    private static final double WEAK = 0.4;
 
-private final List<Track> instances;
+    private final List<Track> instances;
     private final MasksByFrame<Track> instanceMasks;
     private final MaskSpill spill;
     private final Runnable alive;
@@ -65,12 +64,12 @@ private final List<Track> instances;
     }
 
     /** Small objects score low even where they are right. A large instance with a low score is a piece of a group. */
-private static boolean isSmall(Track track) {
-Rle middle = track.masks().get(track.masks().size() / 2).mask();
-return RigidMask.isSmall(BoxedMask.of(middle), middle.width(), middle.height());
-}
+    private static boolean isSmall(Track track) {
+        Rle middle = track.masks().get(track.masks().size() / 2).mask();
+        return RigidMask.isSmall(BoxedMask.of(middle), middle.width(), middle.height());
+    }
 
-public List<Track> process(List<Track> tracks) {
+    public List<Track> process(List<Track> tracks) {
         long scene = Stream.concat(tracks.stream(), instances.stream())
                 .flatMap(track -> track.masks().stream())
                 .map(mask -> {
@@ -142,8 +141,8 @@ public List<Track> process(List<Track> tracks) {
                 .sum();
         boolean large = area >= LARGE * scene * track.masks().size();
         double credible = Math.min(TrackCombination.SURE, CREDIBLE * track.score());
-inside.keySet().removeIf(index -> large && instances.get(index).score() < credible);
-return !(covered > COVERED * area && lead > 0) && foreign(inside, large) <= FOREIGN * area;
+        inside.keySet().removeIf(index -> large && instances.get(index).score() < credible);
+        return !(covered > COVERED * area && lead > 0) && foreign(inside, large) <= FOREIGN * area;
     }
 
     /** The pixels of other objects than the largest. That may be several instances, one after the other. */

@@ -47,9 +47,9 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
      * @param counts whether objects are looked for there
      */
     record Course(BoxedMask seen, int steps, double[] velocity, boolean counts) {
-Course next() {
-return new Course(seen, steps + 1, velocity, counts);
-}
+        Course next() {
+            return new Course(seen, steps + 1, velocity, counts);
+        }
 
         BoxedMask expected() {
             return seen.moved(steps * velocity[0], steps * velocity[1]);
@@ -60,18 +60,14 @@ return new Course(seen, steps + 1, velocity, counts);
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back, TrackingRules rules) {
         BoxedMask mask = BoxedMask.of(object.mask());
         double scale = (double) columns / object.mask().width();
-        boolean counts = rules.usesVelocity() && isSmall(mask, object.mask().width(), object.mask().height());
-return new RigidMask(object, mask, moved(mask, back, scale), scale, new Course(mask, 0, new double[2], counts));
+        boolean counts = rules.usesVelocity()
+                && isSmall(mask, object.mask().width(), object.mask().height());
+        return new RigidMask(object, mask, moved(mask, back, scale), scale, new Course(mask, 0, new double[2], counts));
     }
 
     @Override
     public RigidMask carry(Optional<FlowField> forward, Optional<FlowField> back) {
-        return new RigidMask(
-                object,
-                moved(mask, forward, scale),
-                mask,
-                scale,
-                course.next());
+        return new RigidMask(object, moved(mask, forward, scale), mask, scale, course.next());
     }
 
     @Override

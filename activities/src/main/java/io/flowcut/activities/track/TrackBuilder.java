@@ -135,8 +135,9 @@ public final class TrackBuilder {
     private List<Found> objects(FrameObjects masks, int columns, int rows, Optional<FlowField> back) {
         List<Found> found = new ArrayList<>();
         for (FrameObject object : masks.objects()) {
-            Footprint cells =
-                    rules.keyFrames() ? RigidMask.of(object, columns, back, rules) : GridMask.of(object.mask(), columns, rows);
+            Footprint cells = rules.keyFrames()
+                    ? RigidMask.of(object, columns, back, rules)
+                    : GridMask.of(object.mask(), columns, rows);
             if (cells.area() > 0) {
                 found.add(new Found(object, cells, Optional.ofNullable(identified.get(object.identity()))));
             }

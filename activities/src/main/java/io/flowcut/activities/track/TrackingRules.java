@@ -13,7 +13,7 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
     public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
     public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
     public static final TrackingRules SMALL_OBJECTS = of(Input.SMALL_OBJECTS);
-public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
+    public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
     public static final TrackingRules BLOBS = of(Input.BLOBS).dividing();
     public static final TrackingRules PROMPTS = of(Input.PROMPTS);
 
@@ -34,8 +34,8 @@ public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
         /** The same of objects that the flow has missed, so that their own velocity counts too. */
-SMALL_OBJECTS,
-/** The same from a person, so that none is left out. */
+        SMALL_OBJECTS,
+        /** The same from a person, so that none is left out. */
         PROMPTS,
         /** Disjoint masks with every frame as a key frame, of objects that look alike and touch. Several may share a mask. */
         INDIVIDUALS,
@@ -81,10 +81,10 @@ SMALL_OBJECTS,
     }
 
     boolean usesVelocity() {
-return input == Input.SMALL_OBJECTS;
-}
+        return input == Input.SMALL_OBJECTS;
+    }
 
-boolean needsEvidence() {
+    boolean needsEvidence() {
         return input == Input.BLOBS;
     }
 

@@ -95,10 +95,14 @@ class CrossCheckTest {
         assertThat(check(foam.scored(0.45), sure)).hasSize(2);
     }
 
-@Test
-void weakInstancesDoNotDivideAGoodTrack() {
-Track dancer = track(1, 0.7, 0, 8, CAR);
+    @Test
+    void weakInstancesDoNotDivideAGoodTrack() {
+        Track dancer = track(1, 0.7, 0, 8, CAR);
 
-assertThat(check(dancer, track(1, 0.4, 0, 8, Scene.box(10, 10, 20, 30)), track(2, 0.4, 0, 8, Scene.box(50, 10, 20, 30)))).containsExactly(dancer);
-}
+        assertThat(check(
+                        dancer,
+                        track(1, 0.4, 0, 8, Scene.box(10, 10, 20, 30)),
+                        track(2, 0.4, 0, 8, Scene.box(50, 10, 20, 30))))
+                .containsExactly(dancer);
+    }
 }

@@ -31,10 +31,11 @@ class KeyFrameTrackingTest {
     }
 
     private static List<Track> track(int frames, double flow, IntFunction<List<FrameObject>> detections) {
-return track(DETECTOR, frames, flow, detections);
-}
+        return track(DETECTOR, frames, flow, detections);
+    }
 
-private static List<Track> track(TrackingRules rules, int frames, double flow, IntFunction<List<FrameObject>> detections) {
+    private static List<Track> track(
+            TrackingRules rules, int frames, double flow, IntFunction<List<FrameObject>> detections) {
         CoarseFlow.Motion motion = new CoarseFlow.Motion(Scene.moving(flow, 0), CameraMotion.Homography.IDENTITY);
         KeyFrameTracking tracking =
                 new KeyFrameTracking(MatchingConfig.DEFAULT, rules, ObjectCount.UNKNOWN, MaskSpill.temporary());
@@ -190,7 +191,8 @@ private static List<Track> track(TrackingRules rules, int frames, double flow, I
 
     @Test
     void aSmallObjectThatTheCameraFollowsIsTrackedThoughTheFlowShowsItsBackground() {
-        List<Track> tracks = track(TrackingRules.SMALL_OBJECTS, 25, 5, t -> List.of(person(Scene.box(30 + t / 4, 20, 6, 6), 0.7, RED)));
+        List<Track> tracks = track(
+                TrackingRules.SMALL_OBJECTS, 25, 5, t -> List.of(person(Scene.box(30 + t / 4, 20, 6, 6), 0.7, RED)));
 
         assertThat(tracks).hasSize(1);
         assertThat(tracks.get(0).masks()).hasSize(25);

@@ -106,7 +106,8 @@ public final class InstanceNetwork {
 
     private static Rle withoutSpecks(Rle mask) {
         BoxedMask boxed = BoxedMask.of(mask);
-        PlaneFilter.forSmallRegions(boxed.inside(), SPECK * mask.area(), pixel -> boxed.inside().pixels()[pixel] = 0);
+        PlaneFilter.forSmallRegions(
+                boxed.inside(), SPECK * mask.area(), pixel -> boxed.inside().pixels()[pixel] = 0);
         return boxed.inFrame(mask.width(), mask.height());
     }
 
