@@ -50,8 +50,8 @@ class FaultTest {
     private static final int KILLS = Integer.getInteger("flowcut.kills", 2);
     private static final int OUTAGE_SECONDS = Integer.getInteger("flowcut.outage", 15);
     private static final int GRACE_SECONDS = 30;
-    /** Flow, coarse flow, tokens, the sample for tiled inference, and the masks of both proposers. */
-    private static final int STEPS = 6;
+    /** Flow, coarse flow, tokens, and the masks of both proposers. */
+    private static final int STEPS = 5;
     /** Frames that are computed again for a lost worker with one slot a queue: a chunk of 8 frames in all of these. */
     private static final int IN_WORK = STEPS * 8;
 
