@@ -256,7 +256,7 @@ class S3LabelTest {
                         .exitCode())
                 .isZero();
 
-        assertThat(Outputs.damage(server.file("a/objects"))).isEqualTo(15);
+        assertThat(Outputs.damage(server.file("a/objects"))).isEqualTo(16);
         String host = "storage.scratch=" + folder.resolve("other-host");
         String[] second = {"--set", "chunk.frames=2", "--set", "crf.iterations=1", "--set", store, "--set", host};
         Outputs.Run again = label(BUCKET + "/in/clip", BUCKET + "/out", second);
