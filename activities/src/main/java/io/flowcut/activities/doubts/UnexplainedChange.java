@@ -93,8 +93,8 @@ final class UnexplainedChange {
 
     /** It is 1 where there is nothing to explain, or the camera moves. */
     private double coveredShare(Pair pair, FrameSource source) {
-        RgbImage before = source.read(pair.first()).resized(size.width(), size.height());
-        RgbImage after = source.read(pair.first() + 1).resized(size.width(), size.height());
+        RgbImage before = source.read(pair.first()).downsampled(size);
+        RgbImage after = source.read(pair.first() + 1).downsampled(size);
         Plane changed = FrameChange.between(before, after).orElse(null);
         if (changed == null || FrameChange.area(changed) < LEAST_CHANGED) {
             return 1;

@@ -21,8 +21,9 @@ public final class BilinearSampler {
 
     /** Chooses the place that values are read at, in pixels; centres of pixels are at whole numbers. */
     public void moveTo(float x, float y) {
-        float u = Math.min(width - 1, Math.max(0, x));
-        float v = Math.min(height - 1, Math.max(0, y));
+        // Math.min and Math.max of floats take longer, since they order zeros by their signs.
+        float u = x < 0 ? 0 : x > width - 1 ? width - 1 : x;
+        float v = y < 0 ? 0 : y > height - 1 ? height - 1 : y;
         int column = (int) u;
         int row = (int) v;
         int nextColumn = Math.min(column + 1, width - 1);

@@ -18,15 +18,17 @@ import java.util.OptionalInt;
  * about 8 KB.
  *
  * <p>A record is deflated. It holds the size of the full field, then the camera's homography, then whether there is a field
- * forward, and backward. Vectors are numbers of two bytes in quarter pixels of the full field, each less its left neighbour;
+ * forward, and backward. Vectors are numbers of two bytes in eighths of a pixel of the full field, each less its left neighbour;
  * all high bytes of a field come before the low ones.
  */
 public final class CoarseFlow implements FrameStep<CoarseFlow.Input> {
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
     /** Cells of the grid on its longer side: an eighth of 854. */
     public static final int CELLS = 107;
+    /** The longer side of a field that has all the detail which the grid can keep. */
+    public static final int ESTIMATED_SIDE = 2 * CELLS;
 
-    private static final int PER_PIXEL = 4;
+    private static final int PER_PIXEL = 8;
 
     private final Records flow;
     private final FramePairing pairing;

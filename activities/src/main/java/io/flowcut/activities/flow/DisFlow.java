@@ -6,16 +6,17 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
-import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.Rect;
 import org.bytedeco.opencv.opencv_video.DISOpticalFlow;
 
 /**
- * Dense inverse search flow (Kroeger et al., Fast Optical Flow using Dense Inverse Search, ECCV 2016) by OpenCV, preset
- * medium or finer, on grey images. Images whose longer side exceeds {@code flow.maxSide} are reduced first; the field then
+ * Dense inverse search flow (Kroeger et al., Fast Optical Flow using Dense Inverse Search, ECCV 2016) by OpenCV,
+ * on grey images. Images whose longer side exceeds {@code flow.maxSide} are reduced first; the field then
  * has the reduced size. Not thread-safe; native memory is held until {@link #close()}.
  */
 public final class DisFlow implements FlowEstimator {
@@ -27,15 +28,24 @@ public final class DisFlow implements FlowEstimator {
     private static final int FINE_PATCH = 4;
     private static final int FINE_STRIDE = 3;
     private static final int FINE_DESCENTS = 12;
+    private static final int FAST_STRIDE = 4;
+    private static final int FAST_REFINEMENTS = 3;
+    private static final int FAST_DESCENTS = 8;
+
+    private enum Preset {
+        FAST,
+        MEDIUM,
+        FINE
+    }
 
     private final FlowConfig config;
-    private final boolean fine;
+    private final Preset preset;
     private final DISOpticalFlow estimator;
     /** The images that were used last, in grey, the latest last: a frame is in four pairs. */
     private final Map<RgbImage, Mat> recent = new LinkedHashMap<>(KEPT_IMAGES, 1, /* accessOrder= */ true);
 
     public DisFlow(FlowConfig config) {
-        this(config, false);
+        this(config, Preset.MEDIUM);
     }
 
     /**
@@ -43,14 +53,26 @@ public final class DisFlow implements FlowEstimator {
      * pixels, half as long as medium's. On 160x96 pixels it takes four times as long as medium.
      */
     public static DisFlow fine(FlowConfig config) {
-        return new DisFlow(config, true);
+        return new DisFlow(config, Preset.FINE);
     }
 
-    private DisFlow(FlowConfig config, boolean fine) {
+    /**
+     * An estimator for steps that keep only {@link CoarseFlow}. It has fewer patches and iterations than medium, and takes about half as long. Its fields have at most
+     * {@link CoarseFlow#ESTIMATED_SIDE} pixels along the longer side.
+     */
+    public static DisFlow fast(FlowConfig config) {
+        return new DisFlow(config, Preset.FAST);
+    }
+
+    private DisFlow(FlowConfig config, Preset preset) {
         this.config = config;
-        this.fine = fine;
+        this.preset = preset;
         estimator = DISOpticalFlow.create(DISOpticalFlow.PRESET_MEDIUM);
-        if (fine) {
+        if (preset == Preset.FAST) {
+            estimator.setPatchStride(FAST_STRIDE);
+            estimator.setGradientDescentIterations(FAST_DESCENTS);
+            estimator.setVariationalRefinementIterations(FAST_REFINEMENTS);
+        } else if (preset == Preset.FINE) {
             estimator.setFinestScale(0);
             estimator.setPatchSize(FINE_PATCH);
             estimator.setPatchStride(FINE_STRIDE);
@@ -71,7 +93,7 @@ public final class DisFlow implements FlowEstimator {
         // A new Mat each time: OpenCV starts from what an old one of the same size holds.
         try (Mat flow = new Mat()) {
             estimator.calc(from, to, flow);
-            return field(flow, size.width(), size.height());
+            return field(flow, size, preset == Preset.FAST ? size.within(CoarseFlow.ESTIMATED_SIDE) : size);
         }
     }
 
@@ -85,10 +107,14 @@ public final class DisFlow implements FlowEstimator {
         return grey;
     }
 
-    private static Mat grey(RgbImage image, FrameSize size) {
+    private Mat grey(RgbImage image, FrameSize size) {
         try (Mat grey = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3)) {
             opencv_imgproc.cvtColor(grey, grey, opencv_imgproc.COLOR_RGB2GRAY);
-            PlaneFilter.resize(grey, size.width(), size.height(), opencv_imgproc.INTER_AREA);
+            if (preset == Preset.FAST) {
+                PlaneFilter.downsample(grey, size);
+            } else {
+                PlaneFilter.resize(grey, size.width(), size.height(), opencv_imgproc.INTER_AREA);
+            }
             int right = Math.max(0, SMALLEST_SIDE - size.width());
             int below = Math.max(0, SMALLEST_SIDE - size.height());
             Mat framed = new Mat();
@@ -97,14 +123,14 @@ public final class DisFlow implements FlowEstimator {
         }
     }
 
-    /** Without the border. */
-    private static FlowField field(Mat flow, int width, int height) {
-        float[] vectors = new float[2 * width * height];
-        FloatPointer data = new FloatPointer(flow.data());
-        for (int row = 0; row < height; row++) {
-            data.position(row * flow.step1()).get(vectors, row * 2 * width, 2 * width);
+    /** Without the border, and at the wanted size. */
+    private static FlowField field(Mat flow, FrameSize size, FrameSize wanted) {
+        try (Rect image = new Rect(0, 0, size.width(), size.height());
+                Mat inside = flow.apply(image);
+                Mat copy = PlaneFilter.downsample(inside, wanted).clone()) {
+            return new FlowField(wanted.width(), wanted.height(), PlaneFilter.floats(copy))
+                    .times((float) wanted.width() / size.width(), (float) wanted.height() / size.height());
         }
-        return new FlowField(width, height, vectors);
     }
 
     @Override
@@ -114,7 +140,8 @@ public final class DisFlow implements FlowEstimator {
 
     @Override
     public String identity() {
-        return (fine ? "dis-fine-opencv-" : "dis-medium-opencv-") + opencv_core.CV_VERSION + "-side" + config.maxSide();
+        return "dis-" + preset.name().toLowerCase(Locale.ROOT) + "-opencv-" + opencv_core.CV_VERSION + "-side"
+                + config.maxSide();
     }
 
     @Override

@@ -19,6 +19,16 @@ public record FlowField(int width, int height, float[] vectors) {
         return new FrameSize(width, height);
     }
 
+    /** The same with each dx and dy multiplied by a factor. */
+    public FlowField times(float across, float down) {
+        float[] scaled = new float[vectors.length];
+        for (int i = 0; i < scaled.length; i += 2) {
+            scaled[i] = across * vectors[i];
+            scaled[i + 1] = down * vectors[i + 1];
+        }
+        return new FlowField(width, height, scaled);
+    }
+
     /** Length of a vector. {@link Math#hypot} takes twice as long, for numbers that no flow has. */
     public static double length(double x, double y) {
         return Math.sqrt(x * x + y * y);

@@ -20,7 +20,10 @@ public final class ImageEncoder {
     /** An image at a smaller size, for people to look at. */
     public static byte[] jpeg(RgbImage picture, int width, int height) {
         return encode(
-                ".jpg", PlaneFilter.picture(picture, width, height), opencv_imgcodecs.IMWRITE_JPEG_QUALITY, QUALITY);
+                ".jpg",
+                PlaneFilter.downsample(picture, new FrameSize(width, height)),
+                opencv_imgcodecs.IMWRITE_JPEG_QUALITY,
+                QUALITY);
     }
 
     /** An image without loss, packed in little time. */

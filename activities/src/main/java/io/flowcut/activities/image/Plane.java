@@ -19,6 +19,9 @@ import org.bytedeco.opencv.opencv_core.Size;
  * @param values unsigned, rows from the top
  */
 public record Plane(int width, int height, byte[] values) {
+    /** The pixels from which OpenCV's vector code is worth the call. */
+    private static final int LARGE = 1 << 15;
+
     public static Plane empty(int width, int height) {
         return new Plane(width, height, new byte[width * height]);
     }
@@ -65,6 +68,9 @@ public record Plane(int width, int height, byte[] values) {
     }
 
     public Plane above(double level) {
+        if (values.length >= LARGE) {
+            return filtered((in, out) -> opencv_imgproc.threshold(in, out, level, 1, opencv_imgproc.THRESH_BINARY));
+        }
         int highestOutside = (int) Math.floor(level);
         byte[] mask = new byte[values.length];
         for (int i = 0; i < mask.length; i++) {

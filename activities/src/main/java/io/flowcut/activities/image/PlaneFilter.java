@@ -28,6 +28,34 @@ public final class PlaneFilter {
         }
     }
 
+    /**
+     * Reduces an image in its place, by halves and at last by linear interpolation. That is close to the mean over each new pixel, for which OpenCV
+     * has no vector code and takes several times as long.
+     */
+    public static Mat downsample(Mat image, FrameSize size) {
+        while (image.cols() != size.width() || image.rows() != size.height()) {
+            resize(
+                    image,
+                    Math.max(size.width(), image.cols() / 2),
+                    Math.max(size.height(), image.rows() / 2),
+                    opencv_imgproc.INTER_LINEAR);
+        }
+        return image;
+    }
+
+    /** The same for a copy of an image; the caller closes it. */
+    public static Mat downsample(RgbImage image, FrameSize size) {
+        return downsample(mat(image.pixels(), image.width(), image.height(), 3), size);
+    }
+
+    /** Values from 0 to 1 as levels from 0 to 255, enlarged by linear interpolation. */
+    public static Plane enlarged(float[] values, FrameSize size, FrameSize newSize) {
+        try (Mat plane = mat(values, size.width(), size.height(), 1)) {
+            plane.convertTo(plane, opencv_core.CV_8U, 255, 0);
+            return Plane.of(resize(plane, newSize.width(), newSize.height(), opencv_imgproc.INTER_LINEAR));
+        }
+    }
+
     /** The pixels of an image at a smaller size, 3 bytes each. */
     public static byte[] pixels(RgbImage image, int width, int height) {
         try (Mat picture = picture(image, width, height)) {

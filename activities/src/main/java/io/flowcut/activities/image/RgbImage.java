@@ -51,6 +51,16 @@ public record RgbImage(int width, int height, byte[] pixels) {
                 : new RgbImage(newWidth, newHeight, PlaneFilter.pixels(this, newWidth, newHeight));
     }
 
+    /** Nearly the same as {@link #resized}, by the faster {@link PlaneFilter#downsample(Mat, FrameSize)}. */
+    public RgbImage downsampled(FrameSize size) {
+        if (size.equals(size())) {
+            return this;
+        }
+        try (Mat image = PlaneFilter.downsample(this, size)) {
+            return new RgbImage(size.width(), size.height(), PlaneFilter.bytes(image));
+        }
+    }
+
     /** The same with left and right exchanged. */
     public RgbImage mirrored() {
         byte[] turned = new byte[pixels.length];

@@ -46,7 +46,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
                 frames,
                 pairing,
                 host.videos().apply(video),
-                () -> networks.flow(work.planner().flow()));
+                () -> work.planner().estimator(networks));
         Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
         Optional<ObjectnessNetwork> objectness =
                 method.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();

@@ -1,6 +1,9 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.flow.CoarseFlow;
+import io.flowcut.activities.flow.DisFlow;
+import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -29,9 +32,6 @@ import java.util.stream.Stream;
  * @param proposers the strongest first
  */
 public record Planner(PipelineConfig config, List<Proposer> proposers) {
-    /** The longer side of the optical flow that only finds shots and matches masks: twice that of the grid on which flow is stored. */
-    private static final int COARSE_FLOW_SIDE = 214;
-
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when a model is not there */
     public static Planner of(PipelineConfig config, Networks networks) {
         return new Planner(config, Proposers.of(config, networks));
@@ -134,16 +134,25 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
         return proposers.stream().anyMatch(proposer -> proposer.needs().compareTo(least) >= 0);
     }
 
+    FlowEstimator estimator(Networks networks) {
+        return isNeeded(Needs.FAST_FLOW)
+                        && !isNeeded(Needs.FLOW)
+                        && !config.flow().byNetwork()
+                ? DisFlow.fast(flow())
+                : networks.flow(flow());
+    }
+
     FlowConfig flow() {
         FlowConfig flow = config.flow();
-        return flow.byNetwork() || isNeeded(Needs.FLOW)
+        return flow.byNetwork() || isNeeded(Needs.FAST_FLOW)
                 ? flow
-                : new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), COARSE_FLOW_SIDE));
+                : new FlowConfig(flow.model(), flow.stride(), Math.min(flow.maxSide(), CoarseFlow.ESTIMATED_SIDE));
     }
 
     /** As {@link Proposer#illustrate}, of a video that this machine has labelled. */
     public Optional<byte[]> illustrate(VideoInfo video, Networks networks, Storage storage) {
-        VideoKeys keys = VideoWork.of(video.view(), config, networks).keys();
+        VideoKeys keys =
+                VideoWork.of(video.searchedBy(config).view(), config, networks).keys();
         return proposers.stream()
                 .flatMap(proposer -> proposer.illustrate(keys, storage).stream())
                 .findFirst();

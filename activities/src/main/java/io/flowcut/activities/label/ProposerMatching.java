@@ -13,8 +13,10 @@ import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.CrossCheck;
+import io.flowcut.activities.track.SkippedFrames;
 import io.flowcut.activities.track.TrackCombination;
 import io.flowcut.activities.track.VideoMatching;
+import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
@@ -39,6 +41,33 @@ import java.util.stream.Stream;
  */
 record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress progress) {
     MatchingResult process() {
+        VideoKeys keys = work.keys();
+        VideoInfo searched = video.searchedBy(keys.config());
+        MatchingResult matched = new ProposerMatching(host, searched, work, progress).inView();
+        if (searched.equals(video)) {
+            return matched;
+        }
+        View keyFrames = View.of(searched, host.store());
+        View all = View.of(video, host.store());
+        List<Integer> shots = new Shots(host.store(), keys)
+                .starts().stream().map(keyFrames::start).map(all::at).toList();
+        return new VideoMatching(host.store())
+                .combine(
+                        video,
+                        List.of(matched),
+                        shots,
+                        keys.config().matching(),
+                        "between key frames",
+                        (found, spill) -> {
+                            try (VideoMotion motions =
+                                    new VideoMotion(keys.records(host.store(), 0, keys::coarseFlow))) {
+                                return new SkippedFrames(keyFrames, all).fill(found.get(0), motions, spill, progress);
+                            }
+                        },
+                        progress);
+    }
+
+    private MatchingResult inView() {
         List<Proposer> all = work.proposers().stream()
                 .filter(proposer -> !(proposer.role() instanceof Role.NeedsEvidence adding
                         && adding.idle().of(work.keys(), host, progress)))

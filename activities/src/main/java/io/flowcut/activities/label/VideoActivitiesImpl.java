@@ -115,7 +115,8 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     ObjectsFound findObjects(ChunkRequest video, StepProgress progress) {
-        VideoWork work = VideoWork.of(video.video().view(), video.config(), networks);
+        VideoInfo searched = video.video().searchedBy(video.config());
+        VideoWork work = VideoWork.of(searched.view(), video.config(), networks);
         VideoKeys keys = work.keys();
         Shots shots = new Shots(store, keys);
         StepStats stats = shots.find(host.videos(), progress);
@@ -133,10 +134,10 @@ public final class VideoActivitiesImpl implements VideoActivities {
                 .map(proposer -> Planner.planned(
                         proposer,
                         work.chosenShots(proposer, host, progress)
-                                .map(chosen -> Shots.inWholeVideo(chosen, video.video(), store))
+                                .map(chosen -> Shots.inWholeVideo(chosen, searched, store))
                                 .orElse(List.of())))
                 .toList();
-        View view = View.of(video.video(), store);
+        View view = View.of(searched, store);
         return new ObjectsFound(shots.starts().stream().map(view::start).toList(), stats, open, proposers);
     }
 
@@ -178,14 +179,16 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     MatchingResult matchMasks(ChunkRequest video, StepProgress progress) {
-        VideoWork requested = VideoWork.of(video.video().view(), video.config(), networks);
+        VideoInfo searched = video.video().searchedBy(video.config());
+        VideoWork requested = VideoWork.of(searched.view(), video.config(), networks);
         VideoWork work = requested.applicable(host, progress);
 
         MatchingResult matched = new ProposerMatching(host, video.video(), work, progress).process();
-        VideoInfo described = video.video();
+        VideoInfo described = searched;
         for (Proposer proposer : work.proposers()) {
             described = proposer.describe(described, matched.tracks(), work.keys(), host, progress);
         }
+        described = described.withViews(video.video().distinct(), video.video().keyFrames());
         List<String> advice = requested.proposers().stream()
                 .filter(proposer -> !work.proposers().contains(proposer))
                 .flatMap(proposer -> proposer.advice(work.keys(), host, progress).stream())

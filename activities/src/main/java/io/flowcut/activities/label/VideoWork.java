@@ -39,7 +39,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
         List<ModelUse> shipped = config.method().usesObjectness()
                 ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
                 : List.of();
-        try (FlowEstimator estimator = networks.flow(planner.flow())) {
+        try (FlowEstimator estimator = planner.estimator(networks)) {
             String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();
             VideoKeys keys = new VideoKeys(view, config, estimator.identity(), objectness, planner.hasShots());
             List<ModelUse> models =

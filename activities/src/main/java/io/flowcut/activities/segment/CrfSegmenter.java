@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 /** Refines masks that are given on a grid in every frame, by a dense CRF. */
 public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) implements Segmenter {
     /** To be raised whenever the same token masks and frames give other masks. */
-    private static final int VERSION = 9;
+    private static final int VERSION = 10;
 
     private static final FrameObjectsCodec CODEC = new FrameObjectsCodec();
 
@@ -58,7 +58,7 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
 
     /**
      * The paper's settings are made to move a border by a whole token. Fine masks keep more of their thin parts, in less time, with a
-     * bilateral kernel that reaches less far and without the Gaussian one.
+     * stronger bilateral kernel that reaches less far, and without the Gaussian one.
      */
     static CrfConfig narrowed(CrfConfig crf) {
         return new CrfConfig(
@@ -67,9 +67,9 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
                 crf.confidence(),
                 crf.gaussianSxy(),
                 0,
-                0.3 * crf.bilateralSxy(),
+                0.18 * crf.bilateralSxy(),
                 2 * crf.bilateralSrgb(),
-                crf.bilateralCompat(),
+                1.5 * crf.bilateralCompat(),
                 crf.minIou(),
                 crf.maxSide(),
                 crf.minScore());
@@ -100,13 +100,15 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
                 host.videos().apply(video),
                 Records.open(host.store(), proposals.objects().apply(chunk)),
                 MaskRefiner.bytes(crf, worked.width(), worked.height()),
-                masks(video, (image, masks) -> refine(crf, image, masks)));
+                masks(video, this::refine));
         return host.runner().run(key(proposals, chunk), chunk, refining, host.store(), progress);
     }
 
     /** As {@link MaskRefiner#process}, for any thread. */
-    static List<FrameObject> refine(CrfConfig crf, RgbImage image, List<FrameObject> masks) {
-        return REFINERS.get(crf).with(refiner -> refiner.process(image, masks));
+    private List<FrameObject> refine(RgbImage image, List<FrameObject> masks) {
+        return getsFineMasks()
+                ? MaskRefiner.ofOutlines(crf).process(image, masks)
+                : REFINERS.get(crf).with(refiner -> refiner.process(image, masks));
     }
 
     /** @param refiner is called by several threads */

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record OutlineRefiner(CrfConfig crf) {
     /** To be raised whenever the same masks and frames give other outlines. */
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /** The IoU above which a result of the CRF is that of a mask. The results are disjoint, so there is at most one. */
     private static final double SAME = 0.5;
@@ -34,7 +34,7 @@ public record OutlineRefiner(CrfConfig crf) {
      * @return all of them. One that the CRF drops stays as it is
      */
     List<FrameObject> process(RgbImage image, List<FrameObject> objects) {
-        List<FrameObject> refined = CrfSegmenter.refine(crf, image, objects);
+        List<FrameObject> refined = MaskRefiner.ofOutlines(crf).process(image, objects);
         return objects.stream()
                 .map(object -> refined.stream()
                         .map(FrameObject::mask)

@@ -25,7 +25,7 @@ import java.util.OptionalInt;
 
 /** The {@linkplain FrameTokens tokens} of each frame, from its image, those beside it and its flow. */
 public final class TokensStep implements FrameStep<TokensStep.Input> {
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
     /** Bytes a pixel of a frame in work: images that its neighbours hold as well, and planes at the size of the flow. */
     private static final long BYTES_PER_PIXEL = 48;
 
@@ -34,10 +34,12 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     /** Differences, in levels of a channel, that noise makes. */
     private static final float IMAGE_NOISE = 2;
 
-    /** Objectness is predicted for every 8th frame, from this one on. */
+    /** Objectness is predicted from this frame on, at a step between these. A short video gets the short step, since it has little other evidence. */
     private static final int FIRST_PREDICTED = 4;
 
-    private static final int PREDICTED_EVERY = 8;
+    public static final int SHORTEST_STEP = 8;
+    private static final int LONGEST_STEP = 12;
+    private static final int WANTED_PREDICTIONS = 5;
 
     private final VideoInfo video;
     private final FramePairing pairing;
@@ -62,7 +64,7 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         /** Its pixels at a smaller size, always the same one; not to be changed. */
         synchronized byte[] reduced(int width, int height) {
             if (reduced.length == 0) {
-                reduced = PlaneFilter.pixels(image, width, height);
+                reduced = image.downsampled(new FrameSize(width, height)).pixels();
             }
             return reduced;
         }
@@ -137,8 +139,9 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         input.next().ifPresent(next -> support(frame, next, flow.forward().orElseThrow(), least));
         input.previous()
                 .ifPresent(previous -> support(frame, previous, flow.backward().orElseThrow(), least));
+        int step = Math.max(SHORTEST_STEP, Math.min(LONGEST_STEP, video.frames() / WANTED_PREDICTIONS));
         ObjectnessNetwork.Prediction seen = objectness
-                .filter(one -> input.number() % PREDICTED_EVERY == FIRST_PREDICTED)
+                .filter(one -> input.number() % step == FIRST_PREDICTED)
                 .map(one -> one.process(input.frame().image(), rows, columns))
                 .orElse(ObjectnessNetwork.Prediction.NONE);
         return new FrameTokens(

@@ -105,6 +105,11 @@ public record RequestedMethod(PipelineConfig config) {
         return usesObjectness() && !config.instances().coarseOnly() && !has(Proposer.DETECTOR) && !samTracks();
     }
 
+    /** Whether objects are found in the key frames of a video alone. Prompts belong to given frames, and SAM chooses frames itself. */
+    public boolean needsOnlyKeyFrames() {
+        return proposers().equals(List.of(Proposer.MOTION)) && !samTracks();
+    }
+
     /** Whether background subtraction takes the shots that it suits from the default method. An ablation is about the latter alone. */
     public boolean choosesForEachShot() {
         return config.fixed().automatic()

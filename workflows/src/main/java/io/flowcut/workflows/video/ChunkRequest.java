@@ -12,6 +12,6 @@ public record ChunkRequest(VideoInfo video, FrameRange frames, PipelineConfig co
 
     /** All frames of the video's view. */
     public ChunkRequest ofView() {
-        return all(video.view(), config);
+        return all(video.searchedBy(config).view(), config);
     }
 }

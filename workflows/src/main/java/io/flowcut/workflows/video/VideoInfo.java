@@ -3,6 +3,7 @@ package io.flowcut.workflows.video;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param probeSeconds the time of the probe, in its answer to the workflow; 0 everywhere else
  * @param fixedCamera the shots whose objects background subtraction has found, once the video is labelled
  * @param doubts why its labels may be wrong, the most severe first
+ * @param keyFrames a view of fewer frames, between which so little changes that masks can be interpolated; empty where there is none
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoInfo(
@@ -33,7 +35,8 @@ public record VideoInfo(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Footage> detected,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds,
         @Added List<FrameRange> fixedCamera,
-        @Added List<Doubt> doubts) {
+        @Added List<Doubt> doubts,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> keyFrames) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
         fixedCamera = fixedCamera == null ? List.of() : List.copyOf(fixedCamera);
@@ -41,6 +44,37 @@ public record VideoInfo(
         // JSON from before repeats were looked for has none.
         distinct = distinct == null ? Optional.empty() : distinct;
         detected = detected == null ? Optional.empty() : detected;
+        keyFrames = keyFrames == null ? Optional.empty() : keyFrames;
+    }
+
+    /** A video without key frames. */
+    public VideoInfo(
+            VideoSource source,
+            String digest,
+            int frames,
+            int width,
+            int height,
+            ArtifactRef index,
+            List<String> warnings,
+            Optional<Distinct> distinct,
+            Optional<Footage> detected,
+            double probeSeconds,
+            List<FrameRange> fixedCamera,
+            List<Doubt> doubts) {
+        this(
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                distinct,
+                detected,
+                probeSeconds,
+                fixedCamera,
+                doubts,
+                Optional.empty());
     }
 
     /** A video without doubts. */
@@ -100,7 +134,19 @@ public record VideoInfo(
 
     VideoInfo from(VideoSource other) {
         return new VideoInfo(
-                other, digest, frames, width, height, index, warnings, distinct, detected, 0, fixedCamera, doubts);
+                other,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                distinct,
+                detected,
+                0,
+                fixedCamera,
+                doubts,
+                keyFrames);
     }
 
     public VideoInfo probedIn(double seconds) {
@@ -116,7 +162,8 @@ public record VideoInfo(
                 detected,
                 seconds,
                 fixedCamera,
-                doubts);
+                doubts,
+                keyFrames);
     }
 
     public VideoInfo withWarning(String warning) {
@@ -133,7 +180,8 @@ public record VideoInfo(
                 detected,
                 probeSeconds,
                 fixedCamera,
-                doubts);
+                doubts,
+                keyFrames);
     }
 
     public VideoInfo withFixedCamera(List<FrameRange> shots) {
@@ -149,7 +197,8 @@ public record VideoInfo(
                 detected,
                 probeSeconds,
                 shots,
-                doubts);
+                doubts,
+                keyFrames);
     }
 
     public VideoInfo withDoubts(List<Doubt> others) {
@@ -165,7 +214,32 @@ public record VideoInfo(
                 detected,
                 probeSeconds,
                 fixedCamera,
-                others);
+                others,
+                keyFrames);
+    }
+
+    public VideoInfo withViews(Optional<Distinct> view, Optional<Distinct> ofKeyFrames) {
+        return new VideoInfo(
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                view,
+                detected,
+                probeSeconds,
+                fixedCamera,
+                doubts,
+                ofKeyFrames);
+    }
+
+    /** The video with the view in which these settings look for objects: its key frames, where it has some and they are enough. */
+    public VideoInfo searchedBy(PipelineConfig config) {
+        return keyFrames.isPresent() && config.method().needsOnlyKeyFrames()
+                ? withViews(keyFrames, Optional.empty())
+                : this;
     }
 
     public Footage footage() {

@@ -53,8 +53,8 @@ class VideoRun {
         if (state.planned().isEmpty()) {
             state = plan(state);
         }
+        frames = state.info().searchedBy(state.config()).view().frames();
         shown = Optional.of(state.plan());
-
         workflow.stage("chunks");
         // Shots are known once the objects were found.
         if (state.shots().isEmpty()) {
@@ -187,7 +187,7 @@ class VideoRun {
 
     /** Takes all chunks through the stages of a scope, or continues as new when the history is full. */
     private VideoCheckpoint pass(VideoCheckpoint from, Scope scope, IntFunction<ChunkConfig> cut, ChunkPass.Work work) {
-        VideoInfo view = view(from.info());
+        VideoInfo view = view(from.info().searchedBy(from.config()));
         ChunkPass pass = new ChunkPass(
                 workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from), share);
         latest = pass;

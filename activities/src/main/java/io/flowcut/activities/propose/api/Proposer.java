@@ -28,6 +28,8 @@ public interface Proposer {
         SHOTS,
         /** Optical flow that only finds shots and matches masks, for which a small size will do. */
         COARSE_FLOW,
+        /** Optical flow at the size that the settings name, of which only the stored grid is used. */
+        FAST_FLOW,
         FLOW
     }
 

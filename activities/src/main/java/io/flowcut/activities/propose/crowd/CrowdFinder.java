@@ -111,7 +111,7 @@ final class CrowdFinder {
                 >= SURPLUS;
     }
 
-    /** The small moving objects in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */
+    /** The small moving objects that motion sees poorly, in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */
     private NavigableMap<Integer, List<FrameObject>> searchForSmall() {
         NavigableMap<Integer, List<FrameObject>> seen = new TreeMap<>();
         for (int frame : sample(searchStep, 3).toArray()) {
@@ -121,6 +121,7 @@ final class CrowdFinder {
                     frame,
                     look(here, targets, new Budget(SAMPLE_PATCHES, 0)).whole().stream()
                             .filter(one -> one.score() >= SURE && here.isSmallAndSeparate(one) && here.moves(one))
+                            .filter(one -> !here.isOutlinedByMotion(one))
                             .toList());
         }
         seen.values().removeIf(List::isEmpty);

@@ -13,6 +13,7 @@ import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Proposer.Needs;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
@@ -37,7 +38,7 @@ import java.util.stream.IntStream;
 public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
-    private static final int VERSION = 9;
+    private static final int VERSION = 10;
 
     /** @param other makes the proposer whose objects it adds to */
     public static Factory beside(Factory other) {
@@ -64,6 +65,11 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
                 .input(keys.config().instances().alwaysTiled() ? "all shots" : "crowds")
                 .input(motion.key(keys, chunk).hex())
                 .input(ShippedModel.INSTANCES.use().sha256());
+    }
+
+    @Override
+    public Needs needs() {
+        return Needs.FAST_FLOW;
     }
 
     @Override

@@ -24,6 +24,8 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
 
     /** Share of a mask from which it counts as overlapping a mover, which often shows only a limb or an edge. */
     private static final double OVERLAP = 0.25;
+    /** The IoU above which two masks show the same object. */
+    private static final double SAME = 0.5;
 
     /** The score below which the network's mask is poorer than that of a strong mover. */
     private static final double UNSURE = 0.6;
@@ -61,6 +63,12 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
         Predicate<FrameObject> touched = other -> !isSmall(other) && Rle.intersection(other.mask(), box) > 0;
         return isSmall(object)
                 && (regions.stream().noneMatch(touched) || moving.stream().noneMatch(touched));
+    }
+
+    /** Whether motion has found the same object, and this is not so small that it has only a rough outline. */
+    boolean isOutlinedByMotion(FrameObject instance) {
+        return instance.mask().area() > SMALL / 2 * image.width() * image.height()
+                && moving.stream().anyMatch(other -> other.mask().iou(instance.mask()) > SAME);
     }
 
     boolean moves(FrameObject instance) {

@@ -50,6 +50,7 @@ record TiledInference(InstanceNetwork network, FrameRunner runner, StepProgress 
                 (atBorder < CONTACT * Math.sqrt((double) mask.area()) ? whole : truncated).add(one.with(mask));
             }
         };
+        progress.finished(0);
         if (!tiles.isEmpty()) {
             runner.runParts(
                     new TileStep(network, image, tiles),

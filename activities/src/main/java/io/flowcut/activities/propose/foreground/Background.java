@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.foreground;
 import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.propose.foreground.MotionEvidence.Evidence;
@@ -64,7 +65,7 @@ public final class Background {
 
     /** Adds the next frame of the shot. */
     public void add(RgbImage frame) {
-        try (Mat picture = PlaneFilter.picture(frame, width, height);
+        try (Mat picture = PlaneFilter.downsample(frame, new FrameSize(width, height));
                 Mat around = new Mat();
                 Mat square = new Mat()) {
             opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2Lab);

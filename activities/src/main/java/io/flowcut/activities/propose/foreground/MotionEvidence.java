@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,32 +82,35 @@ public final class MotionEvidence {
         int frames = flows.size();
         @Nullable Side[] forward = new @Nullable Side[frames];
         @Nullable Side[] backward = new @Nullable Side[frames];
-        for (int t = 0; t + 1 < frames; t++) {
+        IntStream.range(0, frames - 1).parallel().forEach(t -> {
             Optional<FlowField> there = flows.get(t).forward();
             Optional<FlowField> back = flows.get(t + 1).backward();
             if (there.isPresent() && back.isPresent()) {
                 forward[t] = side(there.get(), back.get());
                 backward[t + 1] = side(back.get(), there.get());
             }
+        });
+        return IntStream.range(0, frames)
+                .parallel()
+                .mapToObj(t -> ofFrame(t, forward, backward, flows.get(t), tokens.get(t)))
+                .toList();
+    }
+
+    private static Evidence ofFrame(
+            int t, @Nullable Side[] forward, @Nullable Side[] backward, FlowPair flow, FrameTokens frame) {
+        Path next = follow(forward, t, 1);
+        Path last = follow(backward, t, -1);
+        Path one = next != null ? next : last;
+        float[] moving = new float[frame.rows() * frame.columns()];
+        Optional<FlowField> motion = Optional.empty();
+        if (one != null) {
+            FlowField size = flow.any().orElseThrow();
+            moving = moving(one, last != null ? last : one, size.width(), size.height(), frame);
+            motion = Optional.of(motion(forward[t], backward[t], size));
         }
-        List<Evidence> evidence = new ArrayList<>(frames);
-        for (int t = 0; t < frames; t++) {
-            FrameTokens frame = tokens.get(t);
-            Path next = follow(forward, t, 1);
-            Path last = follow(backward, t, -1);
-            Path one = next != null ? next : last;
-            float[] moving = new float[frame.rows() * frame.columns()];
-            Optional<FlowField> motion = Optional.empty();
-            if (one != null) {
-                FlowField size = flows.get(t).any().orElseThrow();
-                moving = moving(one, last != null ? last : one, size.width(), size.height(), frame);
-                motion = Optional.of(motion(forward[t], backward[t], size));
-            }
-            Optional<Homography> on = Optional.ofNullable(forward[t]).map(Side::camera);
-            Optional<Homography> back = Optional.ofNullable(backward[t]).map(Side::camera);
-            evidence.add(new Evidence(moving, motion, on, back));
-        }
-        return evidence;
+        Optional<Homography> on = Optional.ofNullable(forward[t]).map(Side::camera);
+        Optional<Homography> back = Optional.ofNullable(backward[t]).map(Side::camera);
+        return new Evidence(moving, motion, on, back);
     }
 
     /** Motion to the next frame, the mean of what both sides say. */

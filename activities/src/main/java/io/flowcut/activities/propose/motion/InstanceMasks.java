@@ -55,14 +55,15 @@ record InstanceMasks(int rows, int columns, List<FlowPair> flows, InstancesConfi
         InstanceEmbeddings embeddings = new InstanceEmbeddings(tokens, grid.width(), grid.height());
         List<Instance> instances = InstanceVote.process(points, new InstanceAffinity(embeddings, config));
         double[] trust = instances.stream().mapToDouble(this::trust).toArray();
-        List<List<FrameObject>> masks = new ArrayList<>();
-        for (int t = 0; t < values.length; t++) {
-            FrameTokens frame = tokens.get(t);
-            float[] moving =
-                    PlaneFilter.resize(evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
-            masks.add(masks(values[t], moving, owners(values[t], instances, t, grid), trust, first));
-        }
-        return masks;
+        return IntStream.range(0, values.length)
+                .parallel()
+                .mapToObj(t -> {
+                    FrameTokens frame = tokens.get(t);
+                    float[] moving = PlaneFilter.resize(
+                            evidence.get(t).moving(), frame.columns(), frame.rows(), 1, columns, rows);
+                    return masks(values[t], moving, owners(values[t], instances, t, grid), trust, first);
+                })
+                .toList();
     }
 
     /** A factor of the instance's score. One that is left out by a 0 keeps its pixels, so that these do not go to a neighbour. */

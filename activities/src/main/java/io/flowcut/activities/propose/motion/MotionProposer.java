@@ -6,6 +6,7 @@ import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Proposer.Needs;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.Segmenter;
@@ -28,7 +29,7 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
-    private static final int VERSION = 24;
+    private static final int VERSION = 25;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.method().has(RequestedMethod.Proposer.MOTION)) {
@@ -61,6 +62,11 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
                 .input(network)
                 .config(config.instances().ofMotion())
                 .frames(chunk);
+    }
+
+    @Override
+    public Needs needs() {
+        return Needs.FAST_FLOW;
     }
 
     @Override

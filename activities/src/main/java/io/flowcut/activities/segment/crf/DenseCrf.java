@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * <p>The lattices are built once an image and shared by all its masks. Memory is kept between calls, 200 to 300 bytes a
  * pixel. An instance is used by one caller at a time.
  */
-public final class DenseCrf {
+public final class DenseCrf implements Crf {
     /** Longer side in pixels for which the configuration gives the spatial deviations. */
     static final int REFERENCE_SIDE = 854;
 
@@ -72,22 +72,8 @@ public final class DenseCrf {
         this.reach = reach;
     }
 
-    /**
-     * A mask after refinement.
-     *
-     * @param probability probability of each pixel to be inside, row-major (H, W), in [0, 1]
-     * @param agreement IoU of the mask before and after refinement, without what other masks had, in [0, 1]; 1 when both are
-     *     empty
-     */
-    public record RefinedMask(float[] probability, double agreement) {}
-
-    /**
-     * Refines the masks of one image, each on its own.
-     *
-     * @param masks of the image's size
-     * @return one result a mask, in their order: inside where the probability is above one half
-     * @throws io.flowcut.workflows.error.FlowCutException of type CONFIG when the deviations are too small for the size
-     */
+    /** @throws io.flowcut.workflows.error.FlowCutException of type CONFIG when the deviations are too small for the size */
+    @Override
     public List<RefinedMask> process(RgbImage image, List<BinaryMask> masks) {
         for (BinaryMask mask : masks) {
             FrameSize size = new FrameSize(mask.width(), mask.height());
@@ -152,7 +138,7 @@ public final class DenseCrf {
         }
     }
 
-    private static double deviation(double ofReference, int side) {
+    static double deviation(double ofReference, int side) {
         return Math.max(SMALLEST_DEVIATION, ofReference * side / REFERENCE_SIDE);
     }
 

@@ -1,13 +1,15 @@
 package io.flowcut.activities.segment.crf;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.ColourHistogram;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.segment.crf.DenseCrf.RefinedMask;
+import io.flowcut.activities.segment.crf.Crf.RefinedMask;
 import io.flowcut.workflows.config.CrfConfig;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import java.util.List;
  * <ol>
  *   <li>Masks whose score is at most {@code crf.minScore} are dropped: refining what no filter lets pass costs time.
  *   <li>Each token mask is stretched over the frame by bilinear interpolation; inside is what is above 0.5.
- *   <li>Unless {@code crf.enabled} is off, {@link DenseCrf} refines it and what is near it; a mask whose IoU before and
+ *   <li>Unless {@code crf.enabled} is off, a {@link Crf} refines it and what is near it; a mask whose IoU before and
  *       after is below {@code crf.minIou} is dropped. A frame whose longer side is above {@code crf.maxSide} is refined at a
  *       size reduced to that, and the probability is stretched over the frame.
  *   <li>Holes are filled: 4-connected regions of background that do not touch the frame's border.
@@ -32,19 +34,30 @@ import java.util.List;
  * a time.
  */
 public final class MaskRefiner {
-    /** Bytes a pixel of the frame: the image, its Lab, the owner of each pixel, masks and probabilities. */
+    /** Bytes a pixel of the frame: the image, its Lab, masks and probabilities. */
     private static final long BYTES_PER_PIXEL = 48;
     /** Bytes a pixel at which masks are refined: the lattices, probabilities and labels of some masks. */
     private static final long BYTES_PER_WORKING_PIXEL = 260;
     /** Deviations of the CRF's wide kernel within which pixels around a mask are refined; the others are outside. */
     private static final double REACH = 0.75;
+    /** The level of the probability one half. */
+    private static final double HALF = 127.5;
 
     private final CrfConfig config;
-    private final DenseCrf crf;
+    private final Crf crf;
 
     public MaskRefiner(CrfConfig config) {
+        this(config, new DenseCrf(config, REACH));
+    }
+
+    private MaskRefiner(CrfConfig config, Crf crf) {
         this.config = config;
-        crf = new DenseCrf(config, REACH);
+        this.crf = crf;
+    }
+
+    /** One that is far faster, for masks whose outlines are nearly right. It keeps no memory, and is thread-safe. */
+    public static MaskRefiner ofOutlines(CrfConfig config) {
+        return new MaskRefiner(config, new NarrowBandCrf(config));
     }
 
     /** Bytes that refining the masks of a frame takes at most, with the frame itself. */
@@ -76,7 +89,7 @@ public final class MaskRefiner {
             }
         }
         if (config.enabled() && !candidates.isEmpty()) {
-            List<RefinedMask> results = crf.process(frame.resized(size.width(), size.height()), likely);
+            List<RefinedMask> results = crf.process(frame.downsampled(size), likely);
             List<Candidate> refined = new ArrayList<>();
             for (int i = 0; i < results.size(); i++) {
                 if (results.get(i).agreement() >= config.minIou()) {
@@ -89,49 +102,57 @@ public final class MaskRefiner {
         return assign(frame, size, candidates);
     }
 
-    /** Gives each pixel of the frame to one mask; works on one mask at a time, since frames may be large. */
-    private List<FrameObject> assign(RgbImage frame, FrameSize size, List<Candidate> candidates) {
-        if (candidates.isEmpty()) {
-            return List.of();
+    /** A mask in its box of the frame, and its probability there in levels. */
+    private record Claim(FrameObject source, Box box, BinaryMask inside, Plane levels) {
+
+        int index(int x, int y) {
+            return (y - box.top()) * box.width() + x - box.left();
         }
-        int width = frame.width();
-        int height = frame.height();
-        // The index of a candidate plus 1.
-        int[] owner = new int[width * height];
-        float[] best = new float[width * height];
-        List<Box> boxes = new ArrayList<>();
+    }
+
+    /** Gives each pixel of the frame to one mask. Each is kept only in its box, since frames may be large. */
+    private List<FrameObject> assign(RgbImage frame, FrameSize size, List<Candidate> candidates) {
+        List<Claim> claims = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            float[] probability = candidate.probability();
-            if (!size.equals(frame.size())) {
-                probability = PlaneFilter.resize(probability, size.width(), size.height(), 1, width, height);
+            Plane levels = PlaneFilter.enlarged(candidate.probability(), size, frame.size());
+            Plane likely = levels.above(HALF);
+            Box box = likely.bounds();
+            if (box.area() > 0) {
+                BinaryMask inside = new BinaryMask(
+                        box.width(), box.height(), likely.cut(box).values());
+                inside.fillHoles();
+                Claim claim = new Claim(candidate.source(), box, inside, levels.cut(box));
+                claims.forEach(earlier -> settle(earlier, claim));
+                claims.add(claim);
             }
-            BinaryMask mask = BinaryMask.likely(probability, width, height);
-            mask.fillHoles();
-            Box box = mask.box().orElse(new Box(0, 0, 0, 0));
-            boxes.add(box);
-            byte[] inside = mask.pixels();
-            for (int y = box.top(); y < box.bottom(); y++) {
-                for (int i = y * width + box.left(); i < y * width + box.right(); i++) {
-                    if (inside[i] != 0 && (owner[i] == 0 || probability[i] > best[i])) {
-                        owner[i] = boxes.size();
-                        best[i] = probability[i];
-                    }
+        }
+        return claims.stream()
+                .filter(claim -> claim.inside().box().isPresent())
+                .map(claim -> object(claim, frame))
+                .toList();
+    }
+
+    /** Takes each pixel that two masks share from the less probable one. */
+    private static void settle(Claim earlier, Claim later) {
+        Box shared = earlier.box().within(later.box());
+        for (int y = shared.top(); y < shared.bottom(); y++) {
+            for (int x = shared.left(); x < shared.right(); x++) {
+                int one = earlier.index(x, y);
+                int other = later.index(x, y);
+                if (earlier.inside().pixels()[one] != 0 && later.inside().pixels()[other] != 0) {
+                    Claim loser = later.levels().at(other) > earlier.levels().at(one) ? earlier : later;
+                    loser.inside().pixels()[loser.index(x, y)] = 0;
                 }
             }
         }
-        List<FrameObject> masks = new ArrayList<>(candidates.size());
-        for (int index = 0; index < candidates.size(); index++) {
-            int number = index + 1;
-            BinaryMask mask = BinaryMask.where(width, height, boxes.get(index), pixel -> owner[pixel] == number);
-            Rle runs = Rle.encode(mask);
-            if (runs.area() > 0) {
-                FrameObject source = candidates.get(index).source();
-                boolean boxOnly = source.boxOnly() && !config.enabled();
-                ColourHistogram colours = ColourMeter.process(frame, mask);
-                masks.add(new FrameObject(runs, boxOnly, source.score(), colours, null, null, null)
-                        .with(source.identity(), source.category(), source.embedding()));
-            }
-        }
-        return List.copyOf(masks);
+    }
+
+    private FrameObject object(Claim claim, RgbImage frame) {
+        FrameObject source = claim.source();
+        Rle mask = new BoxedMask(claim.box(), claim.inside()).inFrame(frame.width(), frame.height());
+        boolean boxOnly = source.boxOnly() && !config.enabled();
+        ColourHistogram colours = ColourMeter.process(frame.cut(claim.box()), claim.inside());
+        return new FrameObject(mask, boxOnly, source.score(), colours, null, null, null)
+                .with(source.identity(), source.category(), source.embedding());
     }
 }

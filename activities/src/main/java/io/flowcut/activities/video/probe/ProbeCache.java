@@ -26,10 +26,11 @@ import java.util.function.Supplier;
  * @param settled whether the files are old enough to be remembered
  */
 record ProbeCache(ArtifactStore store, String key, boolean settled) {
-    private static final String VERSION = "probe-11";
+    private static final String VERSION = "probe-12";
     private static final Duration SETTLED = Duration.ofSeconds(3);
 
-    private record Remembered(Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct) {}
+    private record Remembered(
+            Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct, Optional<VideoInfo.Distinct> keyFrames) {}
 
     /** Looks at files, not into them. Each choice of frames and pixels is remembered by itself. */
     static ProbeCache of(ArtifactStore store, Clock clock, List<Entry> files, Optional<VideoSource.Choice> choice) {
@@ -57,15 +58,21 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
         return StoredJson.find(store, key, Remembered.class).flatMap(known -> {
             Probed probed = known.probed();
             Optional<ArtifactRef> distinct = known.distinct().flatMap(store::present);
+            Optional<VideoInfo.Distinct> keyFrames = known.keyFrames()
+                    .flatMap(view -> store.present(view.index())
+                            .map(index -> new VideoInfo.Distinct(view.digest(), view.frames(), index)));
             return store.present(known.index())
                     .filter(index -> distinct.isPresent() || probed.viewDigest() == null)
-                    .map(index -> probed.info(source, index, distinct));
+                    .filter(index -> keyFrames.isPresent() || known.keyFrames().isEmpty())
+                    .map(index -> probed.info(source, index, distinct))
+                    .map(info -> info.withViews(info.distinct(), keyFrames));
         });
     }
 
-    void remember(Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct) {
+    void remember(
+            Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct, Optional<VideoInfo.Distinct> keyFrames) {
         if (settled) {
-            StoredJson.keep(store, key, new Remembered(probed, index, distinct));
+            StoredJson.keep(store, key, new Remembered(probed, index, distinct, keyFrames));
         }
     }
 

@@ -4,6 +4,7 @@ import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.survey.Bars;
+import io.flowcut.activities.video.survey.KeyFrames;
 import io.flowcut.activities.video.survey.Pace;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.Box;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +77,22 @@ final class Survey {
             BitSet.valueOf(set.apply(finished.get(i))).stream().forEach(frame -> all.set(first + frame));
         }
         return all;
+    }
+
+    /**
+     * The key frames among those that it has {@code found}.
+     *
+     * @param seconds the time of a frame of the whole video
+     */
+    int[] keyFrames(Found found, IntToDoubleFunction seconds) {
+        View view = new View(found.places(), found.layout());
+        BitSet jumps = new BitSet();
+        joined(SurveySection.Found::jumps).stream()
+                .map(view.labelled()::frame)
+                .map(view::at)
+                .forEach(jumps::set);
+        return KeyFrames.choose(
+                IntStream.of(found.places()).mapToDouble(seconds).toArray(), jumps);
     }
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */

@@ -4,6 +4,7 @@ import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.survey.Bars;
 import io.flowcut.activities.video.survey.Grey;
+import io.flowcut.activities.video.survey.KeyFrames;
 import io.flowcut.activities.video.survey.Overlays;
 import io.flowcut.activities.video.survey.Pace;
 import java.util.ArrayList;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The detectors of a {@link Survey} for one section of a video. They know nothing of other sections. */
 final class SurveySection {
+    /** The frames whose motion one task measures. */
+    private static final int BATCH = 4;
+
     private final int firstFrame;
     private @Nullable Bars bars;
     private final RepeatFinder repeats = new RepeatFinder();
@@ -24,12 +28,14 @@ final class SurveySection {
     private final Pace pace = new Pace();
     private final Overlays overlays = new Overlays();
     private final BitSet steps = new BitSet();
+    private final KeyFrames keyFrames = new KeyFrames();
+    private final BitSet jumps = new BitSet();
     private int frames;
 
     /** The last frames, whose motion is not measured yet. */
     private final List<Grey> waiting = new ArrayList<>();
 
-    /** Gives a batch to {@link #pace} and {@link #overlays}. It runs on another core where one is free. */
+    /** Gives a batch to {@link #pace}, {@link #keyFrames} and {@link #overlays}. It runs on another core where one is free. */
     private @Nullable ForkJoinTask<?> motion;
 
     /**
@@ -37,8 +43,9 @@ final class SurveySection {
      *
      * @param distinct the frames that are no repeats
      * @param steps the frames with which a step of {@link Pace} begins
+     * @param jumps the frames that {@link KeyFrames} finds to differ suddenly from the one before
      */
-    record Found(int frames, long[] distinct, long[] idle, long[] steps, Overlays.Found overlays) {}
+    record Found(int frames, long[] distinct, long[] idle, long[] steps, long[] jumps, Overlays.Found overlays) {}
 
     SurveySection(int firstFrame) {
         this.firstFrame = firstFrame;
@@ -58,7 +65,7 @@ final class SurveySection {
         pauses.add(image);
         frames++;
         waiting.add(grey);
-        if (waiting.size() == Grey.BATCH) {
+        if (waiting.size() == BATCH) {
             beginMotion();
         }
     }
@@ -76,10 +83,13 @@ final class SurveySection {
     }
 
     private void addMotion(int first, List<Grey> batch) {
-        pace.add(batch).stream().forEach(i -> {
-            steps.set(first + i);
-            overlays.add(first + i, batch.get(i));
-        });
+        for (int i = 0; i < batch.size(); i++) {
+            jumps.set(first + i, keyFrames.isJump(batch.get(i)));
+            if (pace.add(batch.get(i))) {
+                steps.set(first + i);
+                overlays.add(first + i, batch.get(i));
+            }
+        }
     }
 
     private void awaitMotion() {
@@ -99,6 +109,7 @@ final class SurveySection {
                 distinct.toLongArray(),
                 pauses.finish().toLongArray(),
                 steps.toLongArray(),
+                jumps.toLongArray(),
                 overlays.finish(frames));
         return new Survey.Section(found, Objects.requireNonNull(bars).counts());
     }

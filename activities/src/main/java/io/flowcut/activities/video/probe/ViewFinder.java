@@ -25,6 +25,7 @@ import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Decides the {@link View} of a video, from what the user chose and what a {@link Survey} detects in that, and remembers it. */
 record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepProgress progress) {
@@ -49,7 +50,11 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
             survey = survey(video, layout);
         }
         double rate = Selection.rate(labelled, whole.index().seconds());
-        return describe(video, whole, survey.finish(layout, rate, source.settings()), image.isPresent());
+        Survey.Found found = survey.finish(layout, rate, source.settings());
+        int[] keys = source.settings().autoStride()
+                ? survey.keyFrames(found, whole.index().seconds())
+                : IntStream.range(0, found.places().length).toArray();
+        return describe(video, whole, found, keys, image.isPresent());
     }
 
     private Survey survey(VideoInfo video, View.Layout layout) {
@@ -84,7 +89,8 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         return section.finish();
     }
 
-    private VideoInfo describe(VideoInfo video, VideoProber.Result whole, Survey.Found found, boolean bars) {
+    private VideoInfo describe(
+            VideoInfo video, VideoProber.Result whole, Survey.Found found, int[] keys, boolean bars) {
         View.Layout layout =
                 video.source().settings().mirrored() ? found.layout().inMirror() : found.layout();
         int[] places = found.places();
@@ -127,8 +133,27 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         List<String> warnings = warnings(layout, places.length, whole.warnings());
         Probed probed = new Probed(
                 video.digest(), frames, video.width(), video.height(), warnings, viewDigest, places.length, footage);
-        cache.remember(probed, video.index(), view);
-        return probed.info(video.source(), video.index(), view);
+        VideoInfo info = probed.info(video.source(), video.index(), view);
+        Optional<VideoInfo.Distinct> keyFrames = keyFrames(info, layout, places, keys);
+        cache.remember(probed, video.index(), view, keyFrames);
+        return info.withViews(info.distinct(), keyFrames);
+    }
+
+    /** The view of some frames of the video's view; empty where these are all. */
+    private Optional<VideoInfo.Distinct> keyFrames(VideoInfo video, View.Layout layout, int[] places, int[] keys) {
+        if (keys.length == places.length) {
+            return Optional.empty();
+        }
+        int[] starts = IntStream.of(keys).map(key -> layout.starts()[key]).toArray();
+        VideoIndex index = new VideoIndex.Distinct(
+                video.digest(),
+                video.index(),
+                video.frames(),
+                IntStream.of(keys).map(key -> places[key]).toArray(),
+                layout.with(starts, layout.overlays()));
+        String digest =
+                new Sha256().text(video.view().digest()).text(Json.text(keys)).hex();
+        return Optional.of(new VideoInfo.Distinct(digest, keys.length, StoredJson.write(storage.artifacts(), index)));
     }
 
     /** Levels that were fitted to the noise, which the digest of the video does not cover. */

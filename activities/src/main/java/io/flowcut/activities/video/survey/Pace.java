@@ -1,7 +1,6 @@
 package io.flowcut.activities.video.survey;
 
 import java.util.BitSet;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +42,14 @@ public final class Pace {
 
     private @Nullable Grey last;
 
-    /** Takes the next frames, and says with which of them a step begins. */
-    public BitSet add(List<Grey> batch) {
-        BitSet steps = new BitSet();
-        List<Grey> reduced = Grey.within(batch, SIDE);
-        for (int i = 0; i < reduced.size(); i++) {
-            if (last == null || hasStepped(last, reduced.get(i))) {
-                steps.set(i);
-                last = reduced.get(i);
-            }
+    /** Takes the next frame, and says whether a step begins with it. */
+    public boolean add(Grey frame) {
+        Grey reduced = frame.within(SIDE);
+        boolean begins = last == null || hasStepped(last, reduced);
+        if (begins) {
+            last = reduced;
         }
-        return steps;
+        return begins;
     }
 
     private static boolean hasStepped(Grey before, Grey after) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.activities.segment.crf.DenseCrf.RefinedMask;
+import io.flowcut.activities.segment.crf.Crf.RefinedMask;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
 import io.flowcut.workflows.config.CrfConfig;
