@@ -10,7 +10,7 @@ import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
  * The motion of the camera in a flow field: the homography that most of the flow follows. RANSAC (Fischler and Bolles
- * 1981, OpenCV's estimateAffine2D) on a grid of vectors gives an affine start. Least squares then fit the inliers, whose tolerance follows the
+ * 1981, OpenCV's findHomography) on a grid of vectors, then least squares on the inliers, whose tolerance follows the
  * noise of the field. Deterministic.
  */
 public final class CameraMotion {
@@ -18,8 +18,8 @@ public final class CameraMotion {
     private static final int GRID = 54;
 
     private static final int SMALLEST_STEP = 2;
-    /** Vectors that RANSAC is shown, at most: it only has to find a start. */
-    private static final int SHOWN = 300;
+    /** Vectors that RANSAC is shown, at most: it only has to find a start, and most of its time goes into fitting what it found. */
+    private static final int SHOWN = 150;
 
     private static final int RANSAC_ITERATIONS = 500;
     private static final double CONFIDENCE = 0.995;
@@ -131,13 +131,13 @@ public final class CameraMotion {
         try (Mat source = points(from);
                 Mat target = points(to);
                 Mat mask = new Mat();
-                Mat found = opencv_calib3d.estimateAffine2D(
-                        source, target, mask, opencv_calib3d.RANSAC, tolerance, RANSAC_ITERATIONS, CONFIDENCE, 0)) {
+                Mat found = opencv_calib3d.findHomography(
+                        source, target, opencv_calib3d.RANSAC, tolerance, mask, RANSAC_ITERATIONS, CONFIDENCE)) {
             if (found.empty()) {
                 return Homography.IDENTITY;
             }
-            double[] values = Homography.IDENTITY.values().clone();
-            new DoublePointer(found.data()).get(values, 0, 6);
+            double[] values = new double[9];
+            new DoublePointer(found.data()).get(values);
             return new Homography(values);
         }
     }

@@ -29,8 +29,8 @@ public final class DisFlow implements FlowEstimator {
     private static final int FINE_STRIDE = 3;
     private static final int FINE_DESCENTS = 12;
     private static final int FAST_STRIDE = 4;
-    private static final int FAST_REFINEMENTS = 3;
-    private static final int FAST_DESCENTS = 8;
+    private static final int FAST_REFINEMENTS = 4;
+    private static final int FAST_DESCENTS = 12;
 
     private enum Preset {
         FAST,

@@ -48,10 +48,10 @@ public final class PlaneFilter {
         return downsample(mat(image.pixels(), image.width(), image.height(), 3), size);
     }
 
-    /** Values from 0 to 1 as levels from 0 to 255, enlarged by linear interpolation. */
+    /** Values from 0 to 1 as levels from 0 to 254, so that one half has a level, and enlarged by linear interpolation. */
     public static Plane enlarged(float[] values, FrameSize size, FrameSize newSize) {
         try (Mat plane = mat(values, size.width(), size.height(), 1)) {
-            plane.convertTo(plane, opencv_core.CV_8U, 255, 0);
+            plane.convertTo(plane, opencv_core.CV_8U, 254, 0);
             return Plane.of(resize(plane, newSize.width(), newSize.height(), opencv_imgproc.INTER_LINEAR));
         }
     }

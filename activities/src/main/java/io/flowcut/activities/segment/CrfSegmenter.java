@@ -58,7 +58,7 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
 
     /**
      * The paper's settings are made to move a border by a whole token. Fine masks keep more of their thin parts, in less time, with a
-     * stronger bilateral kernel that reaches less far, and without the Gaussian one.
+     * bilateral kernel that reaches less far and without the Gaussian one.
      */
     static CrfConfig narrowed(CrfConfig crf) {
         return new CrfConfig(
@@ -67,9 +67,9 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
                 crf.confidence(),
                 crf.gaussianSxy(),
                 0,
-                0.18 * crf.bilateralSxy(),
+                0.3 * crf.bilateralSxy(),
                 2 * crf.bilateralSrgb(),
-                1.5 * crf.bilateralCompat(),
+                crf.bilateralCompat(),
                 crf.minIou(),
                 crf.maxSide(),
                 crf.minScore());
@@ -100,15 +100,17 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
                 host.videos().apply(video),
                 Records.open(host.store(), proposals.objects().apply(chunk)),
                 MaskRefiner.bytes(crf, worked.width(), worked.height()),
-                masks(video, this::refine));
+                masks(
+                        video,
+                        getsFineMasks()
+                                ? MaskRefiner.ofOutlines(crf)::process
+                                : (image, masks) -> refine(crf, image, masks)));
         return host.runner().run(key(proposals, chunk), chunk, refining, host.store(), progress);
     }
 
     /** As {@link MaskRefiner#process}, for any thread. */
-    private List<FrameObject> refine(RgbImage image, List<FrameObject> masks) {
-        return getsFineMasks()
-                ? MaskRefiner.ofOutlines(crf).process(image, masks)
-                : REFINERS.get(crf).with(refiner -> refiner.process(image, masks));
+    static List<FrameObject> refine(CrfConfig crf, RgbImage image, List<FrameObject> masks) {
+        return REFINERS.get(crf).with(refiner -> refiner.process(image, masks));
     }
 
     /** @param refiner is called by several threads */

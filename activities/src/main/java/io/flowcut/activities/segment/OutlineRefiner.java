@@ -34,7 +34,7 @@ public record OutlineRefiner(CrfConfig crf) {
      * @return all of them. One that the CRF drops stays as it is
      */
     List<FrameObject> process(RgbImage image, List<FrameObject> objects) {
-        List<FrameObject> refined = MaskRefiner.ofOutlines(crf).process(image, objects);
+        List<FrameObject> refined = CrfSegmenter.refine(crf, image, objects);
         return objects.stream()
                 .map(object -> refined.stream()
                         .map(FrameObject::mask)

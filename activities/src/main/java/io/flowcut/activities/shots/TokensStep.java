@@ -34,12 +34,10 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     /** Differences, in levels of a channel, that noise makes. */
     private static final float IMAGE_NOISE = 2;
 
-    /** Objectness is predicted from this frame on, at a step between these. A short video gets the short step, since it has little other evidence. */
+    /** Objectness is predicted for every 8th frame, from this one on. */
     private static final int FIRST_PREDICTED = 4;
 
-    public static final int SHORTEST_STEP = 8;
-    private static final int LONGEST_STEP = 12;
-    private static final int WANTED_PREDICTIONS = 5;
+    private static final int PREDICTED_EVERY = 8;
 
     private final VideoInfo video;
     private final FramePairing pairing;
@@ -139,9 +137,8 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
         input.next().ifPresent(next -> support(frame, next, flow.forward().orElseThrow(), least));
         input.previous()
                 .ifPresent(previous -> support(frame, previous, flow.backward().orElseThrow(), least));
-        int step = Math.max(SHORTEST_STEP, Math.min(LONGEST_STEP, video.frames() / WANTED_PREDICTIONS));
         ObjectnessNetwork.Prediction seen = objectness
-                .filter(one -> input.number() % step == FIRST_PREDICTED)
+                .filter(one -> input.number() % PREDICTED_EVERY == FIRST_PREDICTED)
                 .map(one -> one.process(input.frame().image(), rows, columns))
                 .orElse(ObjectnessNetwork.Prediction.NONE);
         return new FrameTokens(

@@ -33,7 +33,7 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     /** The flow does not see an object whose sides are shorter than this share of the frame's longer side. */
     private static final double TINY = 0.02;
 
-    /** Up to this share, the flow may follow the background in place of the object, so its own velocity is tried too. */
+    /** Up to this share, the flow may follow the background in place of the object, so its own velocity alone may link it. */
     private static final double SMALL = 0.07;
     /** The weight of that, so that the flow wins where both fit. */
     private static final double BY_VELOCITY = 0.9;
@@ -60,9 +60,12 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back, TrackingRules rules) {
         BoxedMask mask = BoxedMask.of(object.mask());
         double scale = (double) columns / object.mask().width();
-        boolean counts = rules.usesVelocity()
-                && isSmall(mask, object.mask().width(), object.mask().height());
-        return new RigidMask(object, mask, moved(mask, back, scale), scale, new Course(mask, 0, new double[2], counts));
+        return new RigidMask(
+                object,
+                mask,
+                moved(mask, back, scale),
+                scale,
+                new Course(mask, 0, new double[2], rules.usesVelocity()));
     }
 
     @Override
@@ -112,7 +115,11 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
         RigidMask other = (RigidMask) found;
         double overlap = (overlap(mask, other.mask) + overlap(earlier, other.earlier)) / 2;
         if (course.counts()) {
-            overlap = Math.max(overlap, BY_VELOCITY * overlap(course.expected(), other.mask));
+            double byVelocity = overlap(course.expected(), other.mask);
+            // The flow sees a large object, but follows whoever passes in front of it.
+            overlap = isSmall(mask, object.mask().width(), object.mask().height())
+                    ? Math.max(overlap, BY_VELOCITY * byVelocity)
+                    : (overlap + byVelocity) / 2;
         }
         if (overlap == 0) {
             return 0;

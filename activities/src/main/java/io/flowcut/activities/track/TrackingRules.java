@@ -33,7 +33,7 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
         EVERY_FRAME,
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
-        /** The same of objects that the flow has missed, so that their own velocity counts too. */
+        /** The same of objects that the flow has missed or merged, so that their own velocity counts too. */
         SMALL_OBJECTS,
         /** The same from a person, so that none is left out. */
         PROMPTS,

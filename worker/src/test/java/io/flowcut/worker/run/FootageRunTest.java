@@ -131,7 +131,7 @@ class FootageRunTest {
                 .isGreaterThan(0.75);
     }
 
-    private static Rle mask(JsonNode segmentation) {
+    static Rle mask(JsonNode segmentation) {
         return Json.COMPACT.convertValue(segmentation, Rle.class);
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,10 +81,16 @@ final class CrowdFinder {
         searchStep = candidates.framesIn(0.6, 8, 32);
     }
 
-    /** The instances of each key frame, with their final scores; to be called once. */
-    Map<Integer, List<FrameObject>> process() {
+    /**
+     * The instances of each key frame, with their final scores; to be called once.
+     *
+     * @param besideCrowd says whether the part before or after this one shows a crowd. Two people in front may hide the same crowd here
+     */
+    Map<Integer, List<FrameObject>> process(BooleanSupplier besideCrowd) {
         // Counting also gives the first examples of the scene's objects.
-        if (isCrowd() || config.alwaysTiled()) {
+        int[] counts = count();
+        boolean alwaysSeveral = IntStream.of(counts).allMatch(count -> count >= FEW);
+        if (config.alwaysTiled() || isCrowd(counts) || (alwaysSeveral && besideCrowd.getAsBoolean())) {
             followCrowd();
         } else {
             followSmall(searchForSmall());
@@ -95,7 +102,16 @@ final class CrowdFinder {
         return found;
     }
 
-    private boolean isCrowd() {
+    boolean isCrowd() {
+        return isCrowd(count());
+    }
+
+    private static boolean isCrowd(int[] counts) {
+        return IntStream.of(counts).map(count -> Math.max(0, count - FEW)).sum() >= SURPLUS;
+    }
+
+    /** The number of instances in each frame of a sample. */
+    private int[] count() {
         List<List<FrameObject>> sample = new ArrayList<>();
         for (int frame :
                 sample(COUNTING_STEP, 1).map(candidates::nearestWithObjectness).toArray()) {
@@ -105,10 +121,8 @@ final class CrowdFinder {
                     .whole());
         }
         return sample.stream()
-                        .map(instances -> ratedFrom(FOLLOWED, instances))
-                        .mapToInt(instances -> Math.max(0, instances.size() - FEW))
-                        .sum()
-                >= SURPLUS;
+                .mapToInt(instances -> ratedFrom(FOLLOWED, instances).size())
+                .toArray();
     }
 
     /** The small moving objects that motion sees poorly, in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */

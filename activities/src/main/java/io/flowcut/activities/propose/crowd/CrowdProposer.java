@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.crowd;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
@@ -23,8 +24,10 @@ import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
+import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoPlan.Scope;
@@ -32,7 +35,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Proposes what the shipped instance network finds where motion misses and merges objects: small ones, and crowds. */
 public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
@@ -99,23 +105,35 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
             PartWriter writer = new PartWriter(host.store(), keys.chunks(), chunk -> key(keys, chunk), shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
             for (FrameRange part : writer.parts()) {
-                List<List<FrameObject>> moving = new ArrayList<>();
-                try (ChunkedRecords records =
-                        keys.records(host.store(), part.first(), chunk -> motion.key(keys, chunk))) {
-                    while (moving.size() < part.size()) {
-                        moving.add(ProposalCodec.decode(records.next()));
-                    }
-                }
                 searched.finished(0);
-                try (Candidates candidates = new Candidates(host, keys, part, moving)) {
-                    TiledInference inference = new TiledInference(network, host.runner(), searched);
-                    writer.add(records(
-                            new CrowdFinder(candidates, inference, config.instances()).process(),
-                            part,
-                            candidates.size()));
-                }
+                BooleanSupplier besideCrowd = () -> neighbours(part, shots, video.end())
+                        .anyMatch(other -> ask(keys, other, host, searched, CrowdFinder::isCrowd));
+                FrameSize size =
+                        WorkingFrames.size(keys.video().width(), keys.video().height());
+                writer.add(records(ask(keys, part, host, searched, finder -> finder.process(besideCrowd)), part, size));
             }
             return StepStats.timed(Shots.STEP, time.seconds());
+        }
+    }
+
+    /** The parts of the same shot before and after one. */
+    static Stream<FrameRange> neighbours(FrameRange part, List<Integer> shots, int frames) {
+        int shot = Bisection.lastAtOrBefore(Ints.toArray(shots), part.first());
+        return PartWriter.parts(PartWriter.shot(shots, shot, frames)).stream()
+                .filter(other -> other.end() == part.first() || other.first() == part.end());
+    }
+
+    private <T> T ask(
+            VideoKeys keys, FrameRange part, Host host, StepProgress progress, Function<CrowdFinder, T> question) {
+        List<List<FrameObject>> moving = new ArrayList<>();
+        try (ChunkedRecords records = keys.records(host.store(), part.first(), chunk -> motion.key(keys, chunk))) {
+            while (moving.size() < part.size()) {
+                moving.add(ProposalCodec.decode(records.next()));
+            }
+        }
+        try (Candidates candidates = new Candidates(host, keys, part, moving)) {
+            return question.apply(new CrowdFinder(
+                    candidates, new TiledInference(network, host.runner(), progress), config.instances()));
         }
     }
 

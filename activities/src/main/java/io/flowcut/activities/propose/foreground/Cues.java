@@ -39,9 +39,7 @@ final class Cues {
         grid = shot.flows().get(0).forward().orElseThrow();
         along = new AlongFlow(shot.flows());
         colours = new ShotColours(shot.background().pictures, shot.objects(), shot.width(), shot.height());
-        float fading = (float) Math.pow(
-                OBJECTNESS_FADING, 1 / TokenScores.sparseness(shot.scores().tokens()));
-        objectness = along.carry(t -> onGrid(shot.scores().tokens().get(t).objectness()), fading, 1);
+        objectness = along.carry(t -> onGrid(shot.scores().tokens().get(t).objectness()), OBJECTNESS_FADING, 1);
         IntFunction<float[]> found =
                 t -> PlaneFilter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height());
         foundBeside = along.carry(found, FOUND_FADING, 0);

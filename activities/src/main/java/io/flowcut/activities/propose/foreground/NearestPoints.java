@@ -8,7 +8,7 @@ final class NearestPoints {
     private static final int LEAF = 64;
 
     /** Factor by which the square of a distance that is found may exceed the true one. Few do, and much of the time is saved. */
-    private static final float SLACK = 5;
+    private static final float SLACK = 3;
 
     private final float[] points;
     private final int length;

@@ -33,7 +33,7 @@ final class ShotGraph {
     private static final int LENGTH = 9;
 
     private static final int MOST_ITERATIONS = 60;
-    private static final double ACCURACY = 5e-3;
+    private static final double ACCURACY = 1e-3;
     /** Steps to the tokens to the right, below, and below on both sides. */
     private static final int[][] BESIDE = {{1, 0}, {0, 1}, {1, 1}, {-1, 1}};
 

@@ -4,12 +4,10 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.foreground.MotionEvidence.Evidence;
 import io.flowcut.activities.shots.FrameTokens;
-import io.flowcut.activities.shots.TokensStep;
 import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.config.InstancesConfig.Part;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * How surely each token of a shot is an object. Motion and objectness each have their say where they were found, and the graph of the shot
@@ -28,7 +26,7 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
     private static final double LEAST_BORDER = 0.4;
     /** Trust in a token without evidence, for what does not move now may belong to an object all the same; 1 with full evidence. */
     private static final float WITHOUT_EVIDENCE = 0.3f;
-    /** Trust in objectness, where frames were asked at the shortest step, and how sure that is at most. */
+    /** Trust in objectness, in the few frames that were asked, and how sure that is at most. */
     private static final float OBJECTNESS_TRUST = 3;
 
     private static final float SUREST_OBJECTNESS = 0.7f;
@@ -59,7 +57,6 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
 
     /** Combines how surely each token of each frame moves with its objectness. */
     static float[][] combined(float[][] moving, List<FrameTokens> tokens, InstancesConfig config) {
-        float objectnessTrust = OBJECTNESS_TRUST * sparseness(tokens);
         float[][] scores = new float[moving.length][moving[0].length];
         float[][] trust = new float[moving.length][moving[0].length];
         for (int t = 0; t < moving.length; t++) {
@@ -68,22 +65,13 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
                 trust[t][i] = WITHOUT_EVIDENCE + (1 - WITHOUT_EVIDENCE) * moving[t][i];
                 float sum = trust[t][i] * moving[t][i];
                 if (objectness.length > 0) {
-                    trust[t][i] += objectnessTrust;
-                    sum += objectnessTrust * SUREST_OBJECTNESS * objectness[i];
+                    trust[t][i] += OBJECTNESS_TRUST;
+                    sum += OBJECTNESS_TRUST * SUREST_OBJECTNESS * objectness[i];
                 }
                 scores[t][i] = sum / trust[t][i];
             }
         }
         return config.uses(Part.GRAPH) ? new ShotGraph(tokens).spread(scores, trust) : scores;
-    }
-
-    /** The step between the frames with objectness, in units of the shortest one. Each of them stands for so many times as many frames. */
-    static float sparseness(List<FrameTokens> tokens) {
-        int[] asked = IntStream.range(0, tokens.size())
-                .filter(t -> tokens.get(t).objectness().length > 0)
-                .limit(2)
-                .toArray();
-        return asked.length < 2 ? 1 : Math.max(1, (float) (asked[1] - asked[0]) / TokensStep.SHORTEST_STEP);
     }
 
     /** The mean value of tokens that move, the surest most. */

@@ -41,7 +41,7 @@ public final class MaskRefiner {
     /** Deviations of the CRF's wide kernel within which pixels around a mask are refined; the others are outside. */
     private static final double REACH = 0.75;
     /** The level of the probability one half. */
-    private static final double HALF = 127.5;
+    private static final int HALF = 127;
 
     private final CrfConfig config;
     private final Crf crf;

@@ -16,6 +16,10 @@ import java.util.List;
  */
 record NarrowBandCrf(CrfConfig config) implements Crf {
 
+    /** Factors of the kernel's deviation and weight. A small sample gives better outlines with a narrower and stronger kernel. */
+    private static final double NARROWER = 0.6;
+
+    private static final double STRONGER = 1.5;
     /** The radius of the band, in deviations of the kernel. */
     private static final double BAND = 0.25;
     /** The sample has so many points in each quadrant, and covers this share of the kernel's mass. */
@@ -51,7 +55,7 @@ record NarrowBandCrf(CrfConfig config) implements Crf {
             width = image.width();
             height = image.height();
             colours = image.pixels();
-            double deviation = DenseCrf.deviation(config.bilateralSxy(), Math.max(width, height));
+            double deviation = DenseCrf.deviation(NARROWER * config.bilateralSxy(), Math.max(width, height));
             taken = masks.stream().map(this::plane).reduce(Plane::max).orElse(Plane.empty(width, height));
             band = Math.max(1, (int) Math.round(BAND * deviation));
             sampleKernel(deviation);
@@ -93,7 +97,8 @@ record NarrowBandCrf(CrfConfig config) implements Crf {
                 float[] updated = new float[pixels.length];
                 for (int i = 0; i < pixels.length; i++) {
                     double prior = given[pixels[i]] != 0 ? unary : taken.has(pixels[i]) ? -unary / 2 : -unary;
-                    updated[i] = (float) (prior + config.bilateralCompat() * message(pixels[i], probability));
+                    updated[i] =
+                            (float) (prior + STRONGER * config.bilateralCompat() * message(pixels[i], probability));
                 }
                 DenseCrf.halfTanh(updated, updated.length);
                 visited.or(active);

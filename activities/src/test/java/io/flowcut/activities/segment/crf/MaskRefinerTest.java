@@ -256,4 +256,17 @@ class MaskRefinerTest {
         }
         return new FrameObject(Rle.encode(new BinaryMask(columns, rows.length, tokens)), 0.75);
     }
+
+    @Test
+    void theNarrowBandMovesARoughOutlineToTheEdgeFromInsideAndFromOutside() {
+        FrameObject box = FrameObject.ofBox(new Box(34, 24, 52, 52), 120, 100, 0.8);
+        Rle truth =
+                Rle.encode(BinaryMask.where(120, 100, i -> Math.hypot(i % 120 - 60, Math.floorDiv(i, 120) - 50) < 30));
+        CrfConfig narrow = new CrfConfig(true, 10, 0.9, 3, 0, 66, 10, 10, 0.5, 480, 0.2);
+
+        List<FrameObject> refined = MaskRefiner.ofOutlines(narrow).process(disc(120, 100, 30), List.of(box));
+
+        assertThat(box.mask().iou(truth)).isLessThan(0.85);
+        assertThat(refined.get(0).mask().iou(truth)).isGreaterThan(0.98);
+    }
 }
