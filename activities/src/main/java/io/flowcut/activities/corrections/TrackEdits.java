@@ -2,6 +2,7 @@ package io.flowcut.activities.corrections;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.Sets;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -43,7 +44,7 @@ public final class TrackEdits {
     private final Map<Integer, Track> tracks = new TreeMap<>();
 
     private final Map<Integer, CheckedTrack> checked = new TreeMap<>();
-    private final List<List<TrackMask>> removed;
+    private final List<List<TrackMask>> removed = new ArrayList<>();
 
     private final List<Track> found;
     private final boolean learned;
@@ -63,10 +64,16 @@ public final class TrackEdits {
         this.found = found;
         this.complete = complete;
         this.learned = learned;
-        Corrections earlier = stored.on(found);
+        load(stored.on(found));
+    }
+
+    private void load(Corrections earlier) {
+        tracks.clear();
+        checked.clear();
+        removed.clear();
         earlier.merge(found).forEach(track -> tracks.put(track.id(), track));
         earlier.tracks().forEach(one -> checked.put(one.id(), one));
-        removed = new ArrayList<>(earlier.removed());
+        removed.addAll(earlier.removed());
     }
 
     /** Says that a track and its class are right. */
@@ -97,6 +104,35 @@ public final class TrackEdits {
         }
         tracks.remove(id);
         checked.remove(id);
+    }
+
+    /** Takes back all that people did to some tracks, and to those that these were joined with, split from or swapped with. */
+    public void restore(List<Integer> ids) {
+        Set<Integer> own = new HashSet<>(ids);
+        own.retainAll(checked.keySet());
+        if (own.isEmpty()) {
+            throw badInput("restore", "nobody has corrected these tracks");
+        }
+        takeBack(new EditOrigins(corrections()).without(own));
+    }
+
+    /** Brings back the tracks that people deleted. */
+    public void restoreDeleted() {
+        Corrections now = corrections();
+        Corrections rest = new EditOrigins(now).withoutDeletions();
+        if (rest.equals(now)) {
+            throw badInput("restore", "this video has no deleted track");
+        }
+        takeBack(rest);
+    }
+
+    /** Nobody vouches for the frames of the tracks that change, so these are no longer complete. */
+    private void takeBack(Corrections rest) {
+        Set<Track> before = new HashSet<>(tracks.values());
+        load(rest);
+        markIncomplete(Sets.symmetricDifference(before, new HashSet<>(tracks.values())).stream()
+                .map(Track::span)
+                .toList());
     }
 
     /** Makes one track of several, with the first one's number and the first class among them. Masks of one frame are united. */

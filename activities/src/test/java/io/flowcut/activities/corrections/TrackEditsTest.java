@@ -249,4 +249,39 @@ class TrackEditsTest {
         assertThatThrownBy(() -> edits.cut(1, 0, 2)).hasMessage("track 1: it has no mask in these frames");
         assertThatThrownBy(() -> edits.join(List.of(1, 1))).hasMessageContaining("two or more tracks");
     }
+
+    @Test
+    void restoringATrackTakesBackEveryKindOfEditAndLeavesOtherCorrectionsAlone() {
+        List<Track> found = List.of(track(1, 0, 0, 8), track(2, 15, 0, 8), track(3, 30, 0, 8), track(4, 45, 0, 8));
+        Corrections others = edit(found, Corrections.NONE, edits -> {
+            edits.name(3, "box");
+            edits.delete(4);
+        });
+        List<Consumer<TrackEdits>> kinds = List.of(
+                edits -> edits.name(1, "cell"),
+                edits -> edits.join(List.of(1, 2)),
+                edits -> edits.split(1, 7),
+                edits -> edits.swap(List.of(1, 2), 7),
+                edits -> edits.cut(1, 1, 8),
+                edits -> edits.mend(1, Map.of(2, square(2), 3, square(3))));
+
+        for (Consumer<TrackEdits> kind : kinds) {
+            Corrections saved = Json.own(Json.bytes(edit(found, others, kind)), Corrections.class);
+            assertThat(edit(found, saved, edits -> edits.restore(List.of(1))).apply(found))
+                    .isEqualTo(others.apply(found));
+        }
+    }
+
+    @Test
+    void deletedTracksComeBackWithoutThoseThatWereJoinedAndTheirFramesAreNoLongerComplete() {
+        List<Track> found = List.of(track(1, 0, 0, 8), track(2, 15, 0, 8), track(3, 30, 0, 3));
+        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of(new FrameRange(0, 8)), false);
+        edits.join(List.of(1, 2));
+        edits.delete(3);
+
+        edits.restoreDeleted();
+
+        assertThat(edits.corrections().apply(found)).hasSize(2).contains(found.get(2));
+        assertThat(edits.complete()).containsExactly(new FrameRange(3, 8));
+    }
 }

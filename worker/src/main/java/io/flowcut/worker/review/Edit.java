@@ -23,6 +23,7 @@ record Edit(Action action, List<Target> targets) {
     @JsonSubTypes({
         @JsonSubTypes.Type(value = Accept.class, name = "accept"),
         @JsonSubTypes.Type(value = Delete.class, name = "delete"),
+        @JsonSubTypes.Type(value = Restore.class, name = "restore"),
         @JsonSubTypes.Type(value = Name.class, name = "name"),
         @JsonSubTypes.Type(value = Join.class, name = "join"),
         @JsonSubTypes.Type(value = Split.class, name = "split"),
@@ -35,6 +36,9 @@ record Edit(Action action, List<Target> targets) {
     record Accept() implements Action {}
 
     record Delete() implements Action {}
+
+    /** Takes back the corrections of some tracks, or without tracks the deletions of a video. */
+    record Restore() implements Action {}
 
     /** @param name {@code object} takes a person's name back */
     record Name(String name) implements Action {}
@@ -60,6 +64,10 @@ record Edit(Action action, List<Target> targets) {
             tracks.forEach(edits::accept);
         } else if (action instanceof Delete) {
             tracks.forEach(edits::delete);
+        } else if (action instanceof Restore && tracks.isEmpty()) {
+            edits.restoreDeleted();
+        } else if (action instanceof Restore) {
+            edits.restore(tracks);
         } else if (action instanceof Name name) {
             String category = spelled(name.name(), classes);
             tracks.forEach(track -> edits.name(track, category));

@@ -59,6 +59,7 @@ const rename = button("#rename", async () => {
   if (given && (tracks.length || !editor.preset(given))) await name(tracks, given);
 });
 const join = button("#join", () => joinTracks(view.targets()));
+button("#restore", () => restore(view.targets()));
 const undo = button("#undo", () => editor.takeBack() || (offer.close(), edits().undo()));
 const redo = button("#redo", () => edits().redo());
 button("#show-help", () => help.showModal());
@@ -106,6 +107,21 @@ function edit(action, tracks, verb, more = "") {
   const saved = store.edit(action, tracks, `${verb} ${counted(tracks.length, "track")}${more}`);
   if (view === gallery) void gallery.edited(tracks, saved);
   return saved;
+}
+
+/** @param {Card[]} selected */
+async function restore(selected) {
+  const tracks = selected.filter((track) => track.checked);
+  const video = selected[0]?.video ?? view.video;
+  if (!video) return tell("Choose a track or a video first.");
+  const text = "Restored tracks are as FlowCut found them, and so are those that they were joined or swapped with.";
+  const choice = await choose("Take back which corrections?", text, {
+    "": "None",
+    deleted: `The deletions in ${video}`,
+    ...(tracks.length ? { selected: `Those of ${counted(tracks.length, "selected track")}` } : {}),
+  });
+  if (choice === "selected") await edit({ kind: "restore" }, tracks, "Restored");
+  if (choice === "deleted") await store.edit({ kind: "restore" }, [], "Restored the deleted tracks", video);
 }
 
 /** @param {Card[]} tracks */

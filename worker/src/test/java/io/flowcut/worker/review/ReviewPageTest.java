@@ -787,4 +787,26 @@ window.fetch = async (url, options) => {
             assertThat(tracks(annotations, FIRST).get(1).get("segmentations")).isEqualTo(before);
         }
     }
+
+    @Test
+    void correctionsThatAnEarlierServerSavedCanBeRestored() throws Exception {
+        try (Reviewed earlier = open()) {
+            earlier.edit(new Edit.Join(), FIRST, 1, 2);
+        }
+        try (Reviewed review = new Reviewed(out.toString())) {
+            browser.open(review.address);
+            browser.awaitCount(".tile", 3);
+            browser.click(tile(FIRST, 1));
+            browser.click("#restore");
+            browser.press("Those of 1 selected track");
+            browser.awaitCount(".tile", 4);
+
+            review.edit(new Edit.Delete(), FIRST, 2);
+            browser.awaitCount(".tile", 3);
+            browser.click(tile(FIRST, 1));
+            browser.click("#restore");
+            browser.press("The deletions in " + FIRST);
+            browser.awaitCount(".tile", 4);
+        }
+    }
 }
