@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 /** The models that MLflow 3 lists under an experiment and its runs. Older servers have none, and lose nothing else. */
 final class LoggedModels {
     private static final String READY = "LOGGED_MODEL_READY";
+    private static final String FAILED = "LOGGED_MODEL_UPLOAD_FAILED";
 
     private static final Logger log = LoggerFactory.getLogger(LoggedModels.class);
 
@@ -35,8 +36,13 @@ final class LoggedModels {
             String id = model.path("model_id").asText();
             if (!id.isEmpty() && !model.path("status").asText().equals(READY)) {
                 addOutput(run, id);
-                upload.accept(model.path("artifact_uri").asText());
-                connection.patch("logged-models/" + id, Map.of("model_id", id, "status", READY));
+                String status = FAILED;
+                try {
+                    upload.accept(model.path("artifact_uri").asText());
+                    status = READY;
+                } finally {
+                    connection.patch("logged-models/" + id, Map.of("model_id", id, "status", status));
+                }
             }
 
         } catch (RefusedException e) {

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobStatus;
@@ -36,6 +37,11 @@ final class ProgressDisplay implements Job.Listener {
     }
 
     @Override
+    public void follows(WorkflowRun workflow) {
+        tracking.follow(workflow);
+    }
+
+    @Override
     public void note(String line) {
         if (!quiet) {
             program.terminal.note(line);
@@ -45,7 +51,7 @@ final class ProgressDisplay implements Job.Listener {
     @Override
     public void progress(JobStatus reported) {
         JobStatus job = last == null ? reported : reported.notBehind(last);
-        last = job;
+        last = job.equals(reported) ? job : last;
         tracking.progress(job);
         if (quiet) {
             return;

@@ -66,7 +66,10 @@ final class StatusTable {
             row(text, "loss     %.3f", training.loss());
         }
         if (training.bestAp50() >= 0) {
-            row(text, "best     AP50 %.1f", 100 * training.bestAp50());
+            row(
+                    text,
+                    "best     AP50 %.1f (in percent, of the model that this round has kept)",
+                    100 * training.bestAp50());
         }
         if (!training.mlflow().isEmpty()) {
             row(text, "MLflow   %s", training.mlflow());

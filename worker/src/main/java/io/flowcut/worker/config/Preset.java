@@ -1,5 +1,6 @@
 package io.flowcut.worker.config;
 
+import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -119,6 +120,13 @@ public enum Preset {
             Training convolutional = backbone.equals(NetworkConfig.SCENE) ? SCENE : residual;
             Map<String, Object> settings = (backbone.equals(NetworkConfig.DINOV2) ? DINOV2 : convolutional).settings();
             settings.putAll(given);
+            if (FeaturesConfig.NO_DAVIS.equals(given.get("features.model"))) {
+                // Even the shipped backbone has seen DAVIS, whose frames calibrated its quantisation.
+                settings.put("network.look", false);
+                if (backbone.equals(NetworkConfig.DINOV2) && "".equals(given.getOrDefault("network.weights", ""))) {
+                    settings.put("network.weights", "facebook/dinov2-small");
+                }
+            }
             return settings;
         }
 

@@ -54,7 +54,7 @@ record LabellingRun(RunSummary summary, Location out) {
                 .map(first -> first.videoId() + (others > 0 ? " and " + others + " more" : ""));
     }
 
-    private String description() {
+    String description() {
         Counts counts = summary.counts();
         return "FlowCut found %s in %s of %s, and doubts the labels of %s. The labels are in %s, and the artifact `report.html` shows them."
                 .formatted(

@@ -13,6 +13,7 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.training.experiments.OutputOutbox;
+import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
@@ -65,7 +66,9 @@ public final class RunTracking {
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
     private final Tracking tracking;
+    private final Map<String, String> environment;
     private final double price;
+    private Optional<WorkflowRun> workflow = Optional.empty();
     private @Nullable LiveRun live;
     private String recorded = "";
     private Pushed pushed = Pushed.NOTHING;
@@ -80,7 +83,13 @@ public final class RunTracking {
     /** @param price of a worker of the GPU queue for an hour; 0 while not known */
     public RunTracking(Map<String, String> environment, double price) {
         tracking = new Tracking(environment, new TrackedFiles(environment));
+        this.environment = environment;
         this.price = price;
+    }
+
+    /** Links the labelling that is recorded next to its workflow on a Temporal service. */
+    public void follow(WorkflowRun run) {
+        workflow = Optional.of(run);
     }
 
     /** The run of a job at work, which {@link #record} completes. */
@@ -132,7 +141,9 @@ public final class RunTracking {
         long start = Instant.parse(summary.startedAt()).toEpochMilli();
         long end = start + Math.round(summary.seconds() * 1000);
         LabellingRun labelling = new LabellingRun(summary, out);
-        RunStarted started = started("label", summary.name(), start, labelling.parameters(), labelling.tags());
+        Map<String, String> tags = labelling.tags();
+        workflow.ifPresent(run -> tags.putAll(run.tags(labelling.description(), environment)));
+        RunStarted started = started("label", summary.name(), start, labelling.parameters(), tags);
         List<String> artifacts = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
         Map<String, Number> metrics = new LinkedHashMap<>();
         putGpu(metrics, summary.gpu(), 1);
@@ -293,7 +304,7 @@ public final class RunTracking {
     /** @param done which part of the job is done */
     private void putGpu(Map<String, Number> metrics, GpuUse gpu, double done) {
         if (gpu.seconds() > 0) {
-            metrics.put("gpuSeconds", gpu.seconds());
+            metrics.put("gpuQueueSeconds", gpu.seconds());
         }
         metrics.put("framesComputed", gpu.frames());
         if (gpu.lost() > 0) {

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.training.experiments.OutputOutbox;
+import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.sampling.CollectionSample;
@@ -54,14 +55,17 @@ public final class SelfTrainingRun {
     private final StagesReached reached;
     private final Stages stages;
     private final Location output;
+    private final Map<String, String> described;
 
     /** @param environment variables to take the server, its credentials and the experiment from */
-    public SelfTrainingRun(Map<String, String> environment, FileSystem files, StagesReached reached) {
+    public SelfTrainingRun(
+            Map<String, String> environment, FileSystem files, StagesReached reached, WorkflowRun workflow) {
         tracking = new Tracking(environment, new TrackedFiles(environment));
         this.files = files;
         this.reached = reached;
         stages = reached.stages();
         output = Location.of(stages.output());
+        described = workflow.tags(description(stages), environment);
     }
 
     /** @param alive called now and then; what it throws ends the sending */
@@ -87,7 +91,7 @@ public final class SelfTrainingRun {
             tags.put("mlflow.source.type", "JOB");
             tags.put("flowcut.dataset", stages.name());
             tags.put(OutputOutbox.OUTPUT_TAG, output.uri());
-            tags.put(OutputOutbox.DESCRIPTION_TAG, description());
+            tags.putAll(described);
             long start = stages.labels().startedMillis();
             outbox.append(
                     key, new RunStarted(tracking.experiment(), "self-train " + stages.name(), start, params, tags));
@@ -120,7 +124,7 @@ public final class SelfTrainingRun {
         }
     }
 
-    private String description() {
+    private static String description(Stages stages) {
         Function<SelfTrainStage, String> folder =
                 stage -> Markdown.longCode(Location.of(stages.folder(stage)).toString());
         return "FlowCut labels videos, trains a model on these labels, and labels the videos again with that model.\n"
@@ -183,15 +187,32 @@ public final class SelfTrainingRun {
     /** The parent gets the datasets of its stages, and of the training also the curves and a link. */
     private void showInParent(OutputOutbox outbox, LinkedRun stage, List<TrackingEvent> events) {
         last(DatasetLogged.class, events).ifPresent(dataset -> outbox.append(stages.job(), dataset));
-        List<MetricPoint> curves = events.stream()
+        List<MetricPoint> curves = curves(events);
+        if (!curves.isEmpty()) {
+            // Each round of a sample has a training of its own, whose steps follow those of the earlier ones.
+            long start =
+                    curves.stream().mapToLong(MetricPoint::timeMillis).min().orElseThrow();
+            long before = curves(outbox.events(stages.job())).stream()
+                    .filter(point -> point.timeMillis() < start)
+                    .mapToLong(MetricPoint::step)
+                    .max()
+                    .orElse(0);
+            outbox.append(
+                    stages.job(),
+                    new MetricsLogged(curves.stream()
+                            .map(point -> new MetricPoint(
+                                    point.key(), point.value(), point.timeMillis(), before + point.step()))
+                            .toList()));
+            outbox.append(stages.job(), new RunsLinked(RunsLinked.TRAINING, List.of(stage)));
+        }
+    }
+
+    private static List<MetricPoint> curves(List<TrackingEvent> events) {
+        return events.stream()
                 .flatMap(event -> event instanceof MetricsLogged metrics ? metrics.points().stream() : Stream.empty())
                 .filter(point -> point.key().startsWith(Curve.OF_ALL_ROUNDS))
                 .distinct()
                 .toList();
-        if (!curves.isEmpty()) {
-            outbox.append(stages.job(), new MetricsLogged(curves));
-            outbox.append(stages.job(), new RunsLinked(RunsLinked.TRAINING, List.of(stage)));
-        }
     }
 
     private static <E> Optional<E> last(Class<E> type, List<TrackingEvent> events) {

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.runtime.DeviceWatch;
+import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.service.FlowCutWorker;
@@ -116,6 +117,9 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
 
         /** A fact that the user should know once, or how far work outside the workflow is. Called by any thread. */
         void note(String line);
+
+        /** The workflow that is followed, if a Temporal service keeps it. */
+        default void follows(WorkflowRun workflow) {}
 
         /** Called about once a second. */
         void progress(JobStatus status);
@@ -231,6 +235,10 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
      */
     static <R> Optional<R> follow(
             TemporalService service, String id, Class<R> type, Listener listener, StopSignal stop, Runnable check) {
+        if (service.durable()) {
+            String run = new Jobs(service.client()).describe(id).getExecution().getRunId();
+            listener.follows(new WorkflowRun(service.client().getOptions().getNamespace(), id, run));
+        }
         // A stub by id alone asks the run that is at work, also after the workflow continued as new.
         CompletableFuture<R> result =
                 service.client().newUntypedWorkflowStub(id).getResultAsync(type);

@@ -46,6 +46,8 @@ public record JobStatus(
 
     /** The stage of a job that needs a newer worker; its message says why. */
     static final String WAITING = "waiting";
+    /** The seconds for which a video that has just ended may be missing in the count. */
+    private static final double MOMENT = 4;
 
     /**
      * What a job has taken of the workers that poll the GPU queue.
@@ -97,11 +99,14 @@ public record JobStatus(
     }
 
     /**
-     * The same with no fewer frames done than before. Videos are asked one after the other, so one that ends meanwhile is missing for a moment. Only a
-     * further stage of a self-training, which has fewer videos done, counts from the start.
+     * The same with no fewer frames done than before. Videos are asked one after the other, so one that ends meanwhile is missing for a moment. A
+     * count that stays lower, or has fewer videos done, is that of a further stage of a self-training.
      */
     public JobStatus notBehind(JobStatus earlier) {
-        boolean goesOn = videos != null && earlier.videos != null && videos.done() >= earlier.videos.done();
+        boolean goesOn = videos != null
+                && earlier.videos != null
+                && videos.done() >= earlier.videos.done()
+                && seconds - earlier.seconds < MOMENT;
         long least = Math.min(earlier.done, total);
         return goesOn && done < least
                 ? new JobStatus(

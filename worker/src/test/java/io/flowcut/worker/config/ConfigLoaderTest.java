@@ -226,4 +226,15 @@ class ConfigLoaderTest {
         assertThat(loader.load(preset, Optional.empty(), given).with("detector.withMotion", true))
                 .isEqualTo(loader.load(preset, Optional.empty(), more));
     }
+
+    @Test
+    void withoutDavisTheDefaultModelGetsTheBackboneOfTheHubAndClustersAreRefused() {
+        String setting = "features.model=no-davis";
+        FlowCutConfig config = loader(Map.of()).load(Optional.empty(), List.of(setting));
+
+        assertThat(config.training().network().weights()).isEqualTo("facebook/dinov2-small");
+        assertThat(config.pipeline().method().choosesForEachShot()).isTrue();
+        assertThatThrownBy(() -> loader(Map.of()).load(Optional.empty(), List.of(setting, "classes.clusters=3")))
+                .hasMessageContaining("need a shipped network");
+    }
 }

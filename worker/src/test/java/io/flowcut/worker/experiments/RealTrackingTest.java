@@ -96,7 +96,7 @@ class RealTrackingTest {
         assertThat(metrics("completed"))
                 .isEqualTo(Map.of(
                         "frames", 10.0,
-                        "gpuSeconds", 1.5,
+                        "gpuQueueSeconds", 1.5,
                         "framesComputed", 16.0,
                         "framesComputedTwice", 4.0,
                         "cost", 1.5,
@@ -113,7 +113,7 @@ class RealTrackingTest {
         assertThat(info.get("run_name").asText()).isEqualTo("label my videos");
         assertThat(tracking.page().orElseThrow())
                 .contains("/runs/" + info.get("run_id").asText());
-        assertThat(metrics("completed")).contains(Map.entry("gpuSeconds", 3.5), Map.entry("cost", 3.5));
+        assertThat(metrics("completed")).contains(Map.entry("gpuQueueSeconds", 3.5), Map.entry("cost", 3.5));
         JsonNode artifacts = server.get(
                 "/api/2.0/mlflow/artifacts/list?run_id=" + info.get("run_id").asText());
         assertThat(artifacts.get("files"))

@@ -14,6 +14,7 @@ import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.request.SelfTrainStage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -97,6 +98,10 @@ class SelfTrainingTest {
 
             SelfTrainResult result =
                     Json.COMPACT.readValue(printed.substring(printed.indexOf("{\"state\"")), SelfTrainResult.class);
+            assertThat(read(s3, SelfTrainStage.TRAIN.folder() + "/model/model.json")
+                            .get("initialWeights")
+                            .asText())
+                    .contains("flowcut-instances", "DAVIS (CC BY-NC 4.0)");
             assertThat(result.dataset().val().videos()).isZero();
             assertThat(result.warnings()).noneMatch(warning -> warning.contains("validation"));
             assertThat(read(s3, "dataset/train.json").get("categories").findValuesAsText("name"))

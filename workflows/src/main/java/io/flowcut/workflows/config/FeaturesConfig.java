@@ -10,7 +10,8 @@ import io.flowcut.workflows.upgrade.Strict;
 public record FeaturesConfig(
         @Setting(
                 value = "how instances are found: flowcut = from motion over a whole shot and objectness;"
-                        + " motion = from motion alone; or normalised cuts of each frame on the features of"
+                        + " motion = from motion alone; no-davis = from motion alone or by background subtraction, and neither labels"
+                        + " nor trainings use a shipped network; or normalised cuts of each frame on the features of"
                         + " a network: shipped-dinov2, a name in the model cache, or a model's folder",
                 form = Settings.Form.MODEL)
         String model,
@@ -33,6 +34,9 @@ public record FeaturesConfig(
     /** Objects are found by their motion alone. */
     public static final String MOTION = "motion";
 
+    /** The same, or background subtraction where that suits. No step uses a shipped network, since these learned from DAVIS. */
+    public static final String NO_DAVIS = "no-davis";
+
     /** Frames are cut by the features of the DINOv2 that ships with FlowCut. */
     public static final String SHIPPED = "shipped-dinov2";
 
@@ -46,12 +50,16 @@ public record FeaturesConfig(
 
     /** Whether a network describes tokens. */
     public boolean byNetwork() {
-        return !model.equals(MOTION) && !model.equals(FLOWCUT);
+        return !model.equals(MOTION) && !model.equals(FLOWCUT) && allowsShippedNetworks();
     }
 
-    /** The model without the folder that it lies in. */
+    public boolean allowsShippedNetworks() {
+        return !model.equals(NO_DAVIS);
+    }
+
+    /** What outputs call the model, without the folder that it lies in. */
     public String name() {
-        return model.substring(model.lastIndexOf('/') + 1);
+        return allowsShippedNetworks() ? model.substring(model.lastIndexOf('/') + 1) : MOTION;
     }
 
     /** Whether the size is the method's own. */

@@ -48,7 +48,7 @@ public record FootageConfig(
         boolean ignoreOverlays,
 
         @Setting(
-                "whether slow motion is detected and worked on at a larger stride; a flow.stride above 1 also turns this off")
+                "whether slow motion and high frame rates are worked on at a larger stride; a flow.stride above 1 also turns this off")
         boolean autoStride,
 
         @Setting("whether HDR video (PQ, HLG) is tone-mapped to SDR")

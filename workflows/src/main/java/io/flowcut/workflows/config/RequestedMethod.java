@@ -112,8 +112,12 @@ public record RequestedMethod(PipelineConfig config) {
 
     /** Whether background subtraction takes the shots that it suits from the default method. An ablation is about the latter alone. */
     public boolean choosesForEachShot() {
+        boolean withoutNetworks = !config.features().allowsShippedNetworks()
+                && has(Proposer.MOTION)
+                && !has(Proposer.DETECTOR)
+                && !samTracks();
         return config.fixed().automatic()
-                && usesInstanceNetwork()
+                && (usesInstanceNetwork() || withoutNetworks)
                 && config.instances().without().equals(InstancesConfig.DEFAULT.without());
     }
 

@@ -94,6 +94,11 @@ public final class SoloLearner implements Learner {
         return head;
     }
 
+    private String shippedWeights() {
+        String ofBackbone = network.weights().isEmpty() ? ShippedModel.OBJECTNESS.provenance() : "";
+        return pretrained() ? ofBackbone + " " + ShippedModel.INSTANCES.provenance() : ofBackbone;
+    }
+
     private boolean pretrained() {
         return network.head().equals(NetworkConfig.PRETRAINED)
                 && network.weights().isEmpty()
@@ -128,6 +133,7 @@ public final class SoloLearner implements Learner {
     public void export(Path folder, long step) {
         String input = "RGB bytes of any size";
         new ModelDescription(ModelDescription.GRAPH_FORMAT, inference, 1, input, "", step, loop.seed(), classes)
+                .startedFrom(shippedWeights())
                 .write(folder);
         SoloGraph.write(folder.resolve(ModelDescription.GRAPH), inference, backbone, head, classes);
     }

@@ -30,6 +30,11 @@ public final class ShippedModel {
         return card;
     }
 
+    /** What it learned from and under which terms, for the description of a model that is built on it. */
+    public String provenance() {
+        return card.name() + ": " + card.origin().source() + ".";
+    }
+
     /** Its description as a model. The path names it in messages, and is not on a disk. */
     public ModelFolder folder() {
         return new ModelFolder(Path.of(card.name()), card, ModelFolder.Engine.ONNX_RUNTIME);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.List;
  * @param input how frames become numbers, for readers; FlowCut knows
  * @param look digest of the checkpoint that its patch descriptors came from; empty for a network without them
  * @param classes the names of the classes that it tells apart, in the order of its outputs; none for a Mask2Former
- * @param initialWeights where the pretrained weights of a Mask2Former came from, and what they learned from; empty without any
+ * @param initialWeights where the shipped weights, or the pretrained ones of a Mask2Former, came from, and what they learned from; empty without any
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
@@ -70,8 +71,10 @@ public record ModelDescription(
         this(format, network, clipFrames, input, look, step, seed, classes, "");
     }
 
+    /** The network that gives it its patch descriptors is named as well. */
     public ModelDescription startedFrom(String weights) {
-        return new ModelDescription(format, network, clipFrames, input, look, step, seed, classes, weights);
+        String all = look.isEmpty() ? weights : (weights + " " + ShippedModel.OBJECTNESS.provenance()).strip();
+        return new ModelDescription(format, network, clipFrames, input, look, step, seed, classes, all);
     }
 
     /**

@@ -41,7 +41,8 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
         if (keys.config().fixed().forced()) {
             return shots;
         }
-        StepKey key = StepKey.of("fixed shots", VERSION).input(keys.video().digest());
+        StepKey key =
+                StepKey.of("fixed shots", VERSION).input(keys.video().digest()).input(keys.objectness());
         Supplier<FrameRange[]> choose = () -> shots.stream().filter(this::suits).toArray(FrameRange[]::new);
         return List.of(StoredJson.computeIfAbsent(
                 host.store(), key.input(starts.toString()).hex(), FrameRange[].class, choose));
@@ -52,7 +53,8 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
             return false;
         }
         Verdict verdict = verdict(shot);
-        return verdict.suits() || (verdict.isClose() && isConfirmed(shot));
+        return verdict.suits()
+                || (verdict.isClose() && keys.config().features().allowsShippedNetworks() && isConfirmed(shot));
     }
 
     /** Whether subtraction is worth a try by the user, even if it does not suit the shot. */

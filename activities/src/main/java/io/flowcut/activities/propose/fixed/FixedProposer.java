@@ -58,7 +58,7 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
         FixedConfig fixed = config.fixed();
         return StepKey.of(FixedFinder.STEP, FixedFinder.VERSION)
                 .input(keys.video().digest())
-                .input(keys.hasShots() ? keys.shots().hex() : "one shot")
+                .input(keys.hasShots() ? keys.shots().hex() + keys.objectness() : "one shot")
                 .input("scene " + FixedCamera.VERSION)
                 .input(config.instances().movingOnly() + " " + fixed.forced())
                 .input(ObjectCount.identity(fixed.count(), keys.video()))

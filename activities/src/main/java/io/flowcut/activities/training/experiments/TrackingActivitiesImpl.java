@@ -1,19 +1,15 @@
 package io.flowcut.activities.training.experiments;
 
 import io.flowcut.activities.base.step.ActivityBoundary;
-import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
 import io.flowcut.workflows.training.TrackingActivities;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
-import io.temporal.activity.Activity;
-import io.temporal.activity.ActivityInfo;
 
 /** Telling MLflow of a training, as a Temporal activity. */
 public record TrackingActivitiesImpl(TrainingTracker tracker) implements TrackingActivities {
     @Override
     public Tracked bringUpToDate(TrackingRequest request) {
-        ActivityInfo info = Activity.getExecutionContext().getInfo();
-        WorkflowRun workflow = new WorkflowRun(info.getNamespace(), info.getWorkflowId(), info.getWorkflowRunId());
+        WorkflowRun workflow = WorkflowRun.current();
         return ActivityBoundary.call(progress -> tracker.bringUpToDate(request, workflow, () -> progress.finished(0)));
     }
 }

@@ -3,7 +3,6 @@ package io.flowcut.activities.training.experiments;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
@@ -16,6 +15,7 @@ import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -83,17 +83,11 @@ record TrainingEvents(
 
     private RunStarted started() {
         Map<String, String> tags = tags(state().first());
-        tags.put("flowcut.workflowId", workflow.id());
-        tags.put("flowcut.workflowRunId", workflow.runId());
-        tags.put(OutputOutbox.OUTPUT_TAG, request.training().output());
-        tags.put("flowcut.namespace", workflow.namespace());
-        Optional<String> page = server.workflowPage(workflow);
-        page.ifPresent(url -> tags.put("flowcut.workflowUrl", url));
-        String name = "`" + workflow.id() + "`";
-        String link = page.map(url -> "[" + name + "](" + url + ")").orElse(name);
-        String note =
-                "Training of a video instance segmentation model by FlowCut. Temporal workflow %s, namespace `%s`.";
-        tags.put(OutputOutbox.DESCRIPTION_TAG, note.formatted(link, workflow.namespace()));
+        String output = request.training().output();
+        tags.put(OutputOutbox.OUTPUT_TAG, output);
+        String description = "FlowCut trains a video instance segmentation model, and writes it to "
+                + Markdown.longCode(Location.of(output).toString()) + ".";
+        tags.putAll(workflow.tags(description, server.environment()));
         return new RunStarted(experiment, name(), state().begunMillis(), params(), tags, parent);
     }
 

@@ -7,7 +7,6 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.training.experiments.TrackingServer.WorkflowRun;
 import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.mlflow.Pushed;
