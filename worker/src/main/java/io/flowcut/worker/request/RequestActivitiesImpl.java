@@ -7,7 +7,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.packed.PackedFolder;
-import io.flowcut.activities.training.experiments.WorkflowRun;
+import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.UnknownClasses;
@@ -138,7 +138,7 @@ final class RequestActivitiesImpl implements RequestActivities {
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
             RunTracking tracking = new RunTracking(environment);
-            tracking.follow(WorkflowRun.current());
+            tracking.follow(TrackingActivitiesImpl.currentWorkflow());
             tracking.record(published.folder(), worker.storage(), summary).ifPresent(warnings::add);
             String annotations = new PackedFolder(storage.files(), published.folder())
                     .labelFile()

@@ -5,7 +5,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.training.experiments.WorkflowRun;
+import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.activities.training.sampling.CollectionSampler;
 import io.flowcut.worker.config.ConfigLoader;
@@ -269,8 +269,8 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
 
     @Override
     public Tracked trackSelfTraining(StagesReached reached) {
-        return ActivityBoundary.call(
-                progress -> new SelfTrainingRun(requests.environment(), files(), reached, WorkflowRun.current())
-                        .bringUpToDate(() -> progress.finished(0)));
+        return ActivityBoundary.call(progress -> new SelfTrainingRun(
+                        requests.environment(), files(), reached, TrackingActivitiesImpl.currentWorkflow())
+                .bringUpToDate(() -> progress.finished(0)));
     }
 }

@@ -36,7 +36,7 @@ public record VideoInfo(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds,
         @Added List<FrameRange> fixedCamera,
         @Added List<Doubt> doubts,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Distinct> keyFrames) {
+        @Added Optional<Distinct> keyFrames) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
         fixedCamera = fixedCamera == null ? List.of() : List.copyOf(fixedCamera);

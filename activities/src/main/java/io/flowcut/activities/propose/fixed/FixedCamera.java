@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /** Chooses the shots of a video that get background subtraction, and keeps what is known of each in the store. */
 record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgress progress) {
     /** Part of the keys of stored verdicts and scenes. */
-    static final int VERSION = 3;
+    static final int VERSION = 4;
 
     /** A shot with less of both is over before its objects have left their places, so its background is never seen. */
     private static final double BRIEF_SECONDS = 0.5;

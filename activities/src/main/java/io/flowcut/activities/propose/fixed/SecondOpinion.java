@@ -28,7 +28,7 @@ record SecondOpinion(InstanceNetwork network) {
 
     private static final double SAME = 0.6;
 
-    /** The share of the blobs, by their volume, on which both must agree. */
+    /** The share of the blobs on which both must agree. */
     private static final double AGREEMENT = 0.55;
 
     /** @param read gives a frame of the video */
@@ -45,8 +45,10 @@ record SecondOpinion(InstanceNetwork network) {
                     .limit(BLOBS)
                     .toList();
             for (Candidate one : largest) {
-                all += one.volume();
-                agreed += isInstance(one.blob().mask(scene.size(), image.size()).box(), image) ? one.volume() : 0;
+                // Before a restless background, one large object must not outweigh the clutter around it.
+                double weight = scene.verdict().isSteady() ? one.volume() : 1;
+                all += weight;
+                agreed += isInstance(one.blob().mask(scene.size(), image.size()).box(), image) ? weight : 0;
             }
         }
 

@@ -1,8 +1,6 @@
 package io.flowcut.activities.training.experiments;
 
 import io.flowcut.workflows.Markdown;
-import io.temporal.activity.Activity;
-import io.temporal.activity.ActivityInfo;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -11,12 +9,6 @@ import java.util.Optional;
 
 /** The Temporal workflow that an MLflow run tells of. */
 public record WorkflowRun(String namespace, String id, String runId) {
-
-    /** The workflow of the activity that this thread runs. */
-    public static WorkflowRun current() {
-        ActivityInfo info = Activity.getExecutionContext().getInfo();
-        return new WorkflowRun(info.getNamespace(), info.getWorkflowId(), info.getWorkflowRunId());
-    }
 
     /** The tags that name it, and a run's description with a link to it where TEMPORAL_UI_URL names Temporal's web interface. */
     public Map<String, String> tags(String description, Map<String, String> environment) {

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class SecondOpinionTest {
     @ParameterizedTest
-    @CsvSource({"street/Videos/PETS09-S2L1.mp4,true", "subjects/Videos/ball.mp4,false"})
+    @CsvSource({"street/Videos/PETS09-S2L1.mp4,true", "subjects/Videos/ball.mp4,false", "third/Videos/marple2.mp4,false"
+    })
     void aCloseVerdictGoesToSubtractionOnlyWhereItsBlobsAreWholeObjects(String clip, boolean suits) {
         String uri = Golden.shared().resolve("data").resolve(clip).toUri().toString();
         try (Storage storage = new LocalStorage(new MemoryStore())) {
