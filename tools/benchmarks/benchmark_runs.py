@@ -42,6 +42,7 @@ RUNS = {
     **{clips: Run(clips) for clips in (*COPIED, "third", "fixed", "grey", "animals", "cells")},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
     **{f"{clips}-{copy}": Run(clips, copy=copy) for clips in COPIED for copy in COPIES},
+    **{f"{name}-no-davis": Run(name, "--set features.model=no-davis") for name in ("davis17", "animals")},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{
         f"davis17-score-{score}": Run("davis17", f"--set matching.minTrackScore={score}", reuses="davis17")

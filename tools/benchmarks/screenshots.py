@@ -215,16 +215,23 @@ def cluster_tutorial(runs: Runs) -> Iterator[str]:
         yield save(page, runs.out / "images/temporal-waiting.png", height=480)
         yield type_into(shell, *finish)
         page.get(f"{workflows}/{quote(type_into(shell, 'echo $job').strip(), safe='')}")
-        history = page.find_element(By.XPATH, "//*[contains(text(), 'Event History')]")
-        page.find_element(By.XPATH, "//*[contains(., 'Write annotations.json')]")
-        page.find_element(By.XPATH, "//button[contains(., 'Minimized')]").click()
-        page.execute_script("arguments[0].style.scrollMargin = '52px'; arguments[0].scrollIntoView()", history)
+        show_timeline(page, "Write annotations.json")
         yield save(page, runs.out / "images/temporal-finished.png")
+        page.get(workflows)
+        page.find_element(By.XPATH, "//tr[contains(., 'Video')]//a[contains(@href, '/workflows/')]").click()
+        show_timeline(page, "Match masks into tracks")
+        yield save(page, runs.out / "images/temporal-video.png")
         open_mlflow(page, "http://127.0.0.1:5000")
         page.get("http://127.0.0.1:5000/#/experiments/1/runs")
         page.find_element(By.PARTIAL_LINK_TEXT, "label ").click()
         yield save(page, runs.out / "images/mlflow-labelling.png")
         yield type_into(shell, *stop, *compare)
+
+
+def show_timeline(page: webdriver.Chrome, last_step: str) -> None:
+    page.find_element(By.XPATH, f"//*[contains(., '{last_step}')]")
+    heading = page.find_element(By.XPATH, "//button[contains(., 'Descending')]")
+    page.execute_script("arguments[0].style.scrollMargin = '60px'; arguments[0].scrollIntoView()", heading)
 
 
 def open_mlflow(page: webdriver.Chrome, address: str) -> None:
