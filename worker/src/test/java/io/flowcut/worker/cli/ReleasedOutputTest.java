@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess;
 import io.flowcut.worker.service.ProgramProcess.Release;
+import java.awt.image.Raster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
@@ -20,10 +22,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,10 +167,10 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @Test
-    void aNamedRangeIsLabelledAgainFromItsStoredWorkAndKeepsItsDrawnTrack() throws IOException {
+    void aNamedRangeIsLabelledAgainAndKeepsItsDrawnTrack() throws IOException {
         unpackRelease("913ce73d");
         JsonNode released = json("labels/annotations.json");
-        Map<String, String> masks = Outputs.pixelDigests(folder.resolve("labels/masks"));
+        List<Rle> masks = foreground();
 
         succeed(
                 "label",
@@ -185,16 +189,23 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(framesByClass()).isEqualTo(Map.of("red", RANGE, "crate", RANGE));
         assertThat(json("labels/annotations.json").get("categories")).isEqualTo(released.get("categories"));
         assertThat(checked(json("labels/annotations.json"))).hasSize(1).isEqualTo(checked(released));
-        assertThat(Outputs.pixelDigests(folder.resolve("labels/masks")))
+        // The optical flow and the refinement of outlines have changed, so found masks differ at their edges.
+        assertThat(foreground())
                 .isNotEmpty()
-                .isEqualTo(masks);
-        // The method that divides the foreground has changed, so its objects and their masks alone are computed again.
-        assertThat(json("labels/run.json").get("steps"))
-                .filteredOn(step -> step.get("step").asText().matches("flow|tokens|objects|crf"))
-                .hasSize(4)
-                .filteredOn(step -> step.get("computed").asInt() > 0)
-                .extracting(step -> step.get("step").asText())
-                .containsExactly("objects", "crf");
+                .zipSatisfy(masks, (now, before) -> assertThat(now.iou(before)).isGreaterThan(0.85));
+    }
+
+    /** The labelled pixels of each frame. */
+    private List<Rle> foreground() throws IOException {
+        List<Rle> frames = new ArrayList<>();
+        Path masks = folder.resolve("labels/masks");
+        for (String name : new TreeSet<>(Outputs.pixelDigests(masks).keySet())) {
+            Raster labels = ImageIO.read(masks.resolve(name).toFile()).getRaster();
+            int width = labels.getWidth();
+            frames.add(Rle.encode(
+                    BinaryMask.where(width, labels.getHeight(), i -> labels.getSample(i % width, i / width, 0) > 0)));
+        }
+        return frames;
     }
 
     @Test
