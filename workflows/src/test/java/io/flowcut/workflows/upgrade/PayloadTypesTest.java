@@ -55,6 +55,8 @@ public class PayloadTypesTest {
     /** Added fields outside of {@link Strict} records: a worker that ignores one still computes what was asked for. */
     private static final Set<String> IGNORABLE = Set.of(
             "DatasetRequest.newerVideos",
+            // Only the steps of a video read it, and these run on workers of one version.
+            "VideoInfo.keyFrames",
             // Only run.json has it.
             "DatasetRequest.promptsPath",
             // Counts for the summary.
