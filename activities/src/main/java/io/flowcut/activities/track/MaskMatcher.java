@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One-to-one match of the masks of two frames: of all matches whose pairs exceed the IoU gate, the one with the
@@ -42,6 +43,10 @@ public record MaskMatcher(double minIou) {
     private double iou(FrameObject one, FrameObject other) {
         if (one.identity() != null && one.identity().equals(other.identity())) {
             return alignedIou(one.mask(), other.mask());
+        }
+        // An object of a segment has one class, which would be wrong for the mask of the other track.
+        if (one.identity() != null && !Objects.equals(one.category(), other.category())) {
+            return 0;
         }
         // In a crowd most pairs are far apart, which shows without a pass over their runs.
         return one.mask().mostIou(other.mask()) > minIou ? one.mask().iou(other.mask()) : 0;
