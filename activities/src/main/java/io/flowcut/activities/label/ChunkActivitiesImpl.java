@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.DerivedProgress;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
@@ -53,8 +54,9 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
         Supplier<TokensStep> describing = () -> new TokensStep(
                 video, frames, pairing, host.videos().apply(video), Records.open(host.scratch(), flow), objectness);
         StepStats stats = host.runner().run(flow, frames, estimating, host.scratch(), progress);
-        StepStats coarse = host.runner().run(keys.coarseFlow(frames), frames, reducing, host.store(), progress);
-        StepStats tokens = host.runner().run(keys.tokens(frames), frames, describing, host.store(), progress);
+        StepProgress afterFlow = new DerivedProgress(progress, stats);
+        StepStats coarse = host.runner().run(keys.coarseFlow(frames), frames, reducing, host.store(), afterFlow);
+        StepStats tokens = host.runner().run(keys.tokens(frames), frames, describing, host.store(), afterFlow);
         return new FlowDone(
                 stats.plus(StepStats.timed(stats.step(), coarse.seconds())).with(work.flowModels()),
                 queue,

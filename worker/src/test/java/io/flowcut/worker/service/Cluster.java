@@ -2,7 +2,9 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
@@ -258,15 +260,50 @@ final class Cluster implements AutoCloseable {
                         && !firstSteps
                                 .computeIfAbsent(identity, any -> step.getActivityId())
                                 .equals(step.getActivityId())) {
-                    return workers.stream()
-                            .filter(worker -> identity.startsWith(worker.pid() + "@"))
-                            .findFirst()
-                            .orElseThrow();
+                    return workerOf(step);
                 }
             }
             Thread.sleep(20);
         }
         throw new AssertionError("no worker ran " + type + " twice");
+    }
+
+    /** Waits until the service has heard that a worker has computed flow for a chunk that is not finished, and returns that worker. */
+    ProgramProcess awaitComputedFlow(String job) throws InterruptedException {
+        while (open(job)) {
+            for (var video : client.newUntypedWorkflowStub(job)
+                    .describe()
+                    .getRawDescription()
+                    .getPendingChildrenList()) {
+                if (video.getRunId().isEmpty()) {
+                    continue;
+                }
+                WorkflowStub workflow = client.newUntypedWorkflowStub(video.getWorkflowId());
+                for (PendingActivityInfo step :
+                        workflow.describe().getRawDescription().getPendingActivitiesList()) {
+                    if (step.getActivityType().getName().equals("EstimateFlow") && hasComputed(step)) {
+                        return workerOf(step);
+                    }
+                }
+            }
+            Thread.sleep(20);
+        }
+        throw new AssertionError("no heartbeat told of flow");
+    }
+
+    private static boolean hasComputed(PendingActivityInfo step) {
+        return step.getHeartbeatDetails().getPayloadsList().stream()
+                .anyMatch(details -> Json.own(details.getData().toByteArray(), JsonNode.class)
+                                .path("computed")
+                                .asInt()
+                        > 0);
+    }
+
+    private ProgramProcess workerOf(PendingActivityInfo step) {
+        return workers.stream()
+                .filter(worker -> step.getLastWorkerIdentity().startsWith(worker.pid() + "@"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Whether a step of a video timed out, as it does when its worker is lost. */

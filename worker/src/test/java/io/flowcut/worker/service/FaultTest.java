@@ -121,8 +121,11 @@ class FaultTest {
             String job = cluster.submit(videos);
             Random random = new Random(SEED);
             for (int kill = 1; kill <= KILLS; kill++) {
-                ProgramProcess victim = victim(cluster, alive, kill, random);
+                // The status counts only the lost frames that a heartbeat has told of, so one kill waits for that.
+                ProgramProcess victim =
+                        kill == 1 ? cluster.awaitComputedFlow(job) : victim(cluster, alive, kill, random);
                 victim.kill();
+                alive.remove(victim);
                 alive.add(cluster.beginWorker());
             }
             assertUndisturbed(cluster, job);
