@@ -49,12 +49,17 @@ record EditOrigins(Corrections corrections) {
             if (now.filter(earlier.mask()::equals).isPresent()) {
                 return true;
             }
-            covered += now.filter(mask -> earlier.mask().liesMostlyIn(mask) || mask.liesMostlyIn(earlier.mask()))
-                            .isPresent()
-                    ? 1
-                    : 0;
+            if (now.filter(mask -> continues(mask, earlier.mask())).isPresent()) {
+                covered++;
+            }
         }
         return 2 * covered >= origin.size();
+    }
+
+    /** A join enlarges a mask, and taking an object out of it leaves more than a sliver. */
+    private static boolean continues(Rle mask, Rle earlier) {
+        return earlier.liesMostlyIn(mask)
+                || (mask.liesMostlyIn(earlier) && mask.area() >= TrackEdits.SLIVER * earlier.area());
     }
 
     private Corrections bringingBack(List<List<TrackMask>> back, List<CheckedTrack> checked) {

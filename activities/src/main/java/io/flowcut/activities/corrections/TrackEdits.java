@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  */
 public final class TrackEdits {
     /** A mask that keeps less than this share when an object is taken out of it was that object. */
-    private static final double SLIVER = 0.2;
+    static final double SLIVER = 0.2;
 
     /** From this IoU on, a mask is still the one that a person saw. */
     private static final double SAME = 0.5;

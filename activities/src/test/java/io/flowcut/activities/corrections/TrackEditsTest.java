@@ -284,4 +284,20 @@ class TrackEditsTest {
         assertThat(edits.corrections().apply(found)).hasSize(2).contains(found.get(2));
         assertThat(edits.complete()).containsExactly(new FrameRange(3, 8));
     }
+
+    @Test
+    void aSmallTrackThatWasDrawnInsideADeletedOneIsRestoredApartFromIt() {
+        List<Track> found = List.of(track(1, 0, 0, 2));
+        Rle inside = Rle.ofBox(new Box(2, 4, 3, 3), 64, 16);
+        Corrections saved = edit(found, Corrections.NONE, edits -> {
+            edits.add(Map.of(0, inside, 1, inside));
+            edits.delete(1);
+        });
+
+        assertThat(edit(found, saved, edits -> edits.restore(List.of(2))).apply(found))
+                .isEmpty();
+        assertThat(edit(found, saved, TrackEdits::restoreDeleted).merge(found))
+                .hasSize(2)
+                .contains(found.get(0));
+    }
 }
