@@ -1,10 +1,13 @@
 package io.flowcut.mlflow;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,23 +29,18 @@ final class LoggedModels {
     /**
      * Makes the model of a run, once.
      *
+     * @param version its version in the registry, which is asked for only when the model is made
      * @param upload puts the model's files into the folder with this URI
      */
-    void ensure(MlflowServer.Run run, String name, Consumer<String> upload) {
+    void ensure(MlflowServer.Run run, String name, Supplier<Optional<String>> version, Consumer<String> upload) {
         try {
             JsonNode model = of(run).map(id -> client.get("logged-models/" + id, Map.of()))
-                    .orElseGet(() -> create(run, name))
+                    .orElseGet(() -> create(run, name, version.get()))
                     .at("/model/info");
             String id = model.path("model_id").asText();
             if (!id.isEmpty() && !model.path("status").asText().equals(READY)) {
                 addOutput(run, id);
-                String status = FAILED;
-                try {
-                    upload.accept(model.path("artifact_uri").asText());
-                    status = READY;
-                } finally {
-                    connection.patch("logged-models/" + id, Map.of("model_id", id, "status", status));
-                }
+                fill(id, () -> upload.accept(model.path("artifact_uri").asText()));
             }
 
         } catch (RefusedException e) {
@@ -53,11 +51,40 @@ final class LoggedModels {
         }
     }
 
-    private JsonNode create(MlflowServer.Run run, String name) {
+    private void fill(String id, Runnable upload) {
+        try {
+            upload.run();
+        } catch (RuntimeException failure) {
+            try {
+                setStatus(id, FAILED);
+            } catch (RuntimeException second) {
+                failure.addSuppressed(second);
+            }
+            throw failure;
+        }
+        setStatus(id, READY);
+    }
+
+    private void setStatus(String id, String status) {
+        connection.patch("logged-models/" + id, Map.of("model_id", id, "status", status));
+    }
+
+    private JsonNode create(MlflowServer.Run run, String name, Optional<String> version) {
         // The registry allows more characters in a name.
         String allowed = name.replaceAll("[.%\"'/:]", "_");
+        ArrayNode versions = JsonNodeFactory.instance.arrayNode();
+        version.ifPresent(number -> versions.addObject().put("name", name).put("version", number));
         return client.post(
-                "logged-models", Map.of("experiment_id", run.experiment(), "source_run_id", run.id(), "name", allowed));
+                "logged-models",
+                Map.of(
+                        "experiment_id",
+                        run.experiment(),
+                        "source_run_id",
+                        run.id(),
+                        "name",
+                        allowed,
+                        "tags",
+                        MlflowServer.tagList(Map.of("mlflow.modelVersions", versions.toString()))));
     }
 
     /** The id of the model that a run has made. */

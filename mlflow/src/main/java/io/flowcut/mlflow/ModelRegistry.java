@@ -154,7 +154,7 @@ final class ModelRegistry {
         return client.searchModelVersions("run_id='" + run + "'").getItems();
     }
 
-    private Optional<String> versionOf(String run, String name) {
+    Optional<String> versionOf(String run, String name) {
         return versionsOf(run).stream()
                 .filter(version -> version.getName().equals(name))
                 .map(version -> version.getVersion())

@@ -193,7 +193,12 @@ final class Push {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
             server.registry().register(run, model).ifPresent(leftOut::add);
-            server.loggedModels().ensure(run, model.name(), folder -> uploadModel(runKey, folder));
+            server.loggedModels()
+                    .ensure(
+                            run,
+                            model.name(),
+                            () -> server.registry().versionOf(run.id(), model.name()),
+                            folder -> uploadModel(runKey, folder));
         } else if (event instanceof RunsLinked linked) {
             server.link(run, started, linked);
         } else if (event instanceof RunEnded ended) {

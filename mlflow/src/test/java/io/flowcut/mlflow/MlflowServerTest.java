@@ -179,6 +179,27 @@ class MlflowServerTest {
                         version -> assertThat(version.get("source").asText()).endsWith("/model"));
     }
 
+    @Test
+    void aLoggedModelNamesItsVersionAndIsCompletedAfterAFailedUpload() throws Exception {
+        try (MlflowServer server = new MlflowServer(mlflow.uri(), Map.of(), new NoUploader())) {
+            MlflowServer.Run run = server.ensureRun("logged", new RunStarted("logged", "r", 1, Map.of(), Map.of()));
+            LoggedModels models = server.loggedModels();
+            assertThatThrownBy(() -> models.ensure(run, "cells", () -> Optional.of("7"), uri -> {
+                        throw new TrackingException("no room");
+                    }))
+                    .hasMessage("no room");
+            String path = "/api/2.0/mlflow/logged-models/" + models.of(run).orElseThrow();
+            assertThat(mlflow.get(path).at("/model/info/status").asText()).endsWith("FAILED");
+
+            models.ensure(run, "cells", () -> Optional.of("7"), uri -> {});
+
+            JsonNode model = mlflow.get(path).at("/model/info");
+            assertThat(model.path("status").asText()).endsWith("READY");
+            assertThat(model.path("tags").findValuesAsText("value"))
+                    .contains("[{\"name\":\"cells\",\"version\":\"7\"}]");
+        }
+    }
+
     /** Appends a training that has written a model into the output folder. */
     private Outbox trained(String key, long start, String weights, String name, Optional<Double> value)
             throws Exception {
