@@ -235,10 +235,7 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
      */
     static <R> Optional<R> follow(
             TemporalService service, String id, Class<R> type, Listener listener, StopSignal stop, Runnable check) {
-        if (service.durable()) {
-            String run = new Jobs(service.client()).describe(id).getExecution().getRunId();
-            listener.follows(new WorkflowRun(service.client().getOptions().getNamespace(), id, run));
-        }
+        boolean linked = !service.durable() || link(service, id, listener);
         // A stub by id alone asks the run that is at work, also after the workflow continued as new.
         CompletableFuture<R> result =
                 service.client().newUntypedWorkflowStub(id).getResultAsync(type);
@@ -250,6 +247,7 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
                 }
                 check.run();
                 if (System.nanoTime() - next >= 0) {
+                    linked = linked || link(service, id, listener);
                     tell(service, id, listener);
                     next = System.nanoTime() + TICK_NANOSECONDS;
                 }
@@ -263,6 +261,18 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
             throw new IllegalStateException("interrupted while the workflow runs", e);
         } finally {
             listener.ended();
+        }
+    }
+
+    /** Tells the listener of the workflow's run; returns false while the service does not answer. */
+    private static boolean link(TemporalService service, String id, Listener listener) {
+        try {
+            String run = new Jobs(service.client()).describe(id).getExecution().getRunId();
+            listener.follows(new WorkflowRun(service.client().getOptions().getNamespace(), id, run));
+            return true;
+        } catch (FlowCutException e) {
+            log.debug("the run is not known at the moment: {}", e.toString());
+            return false;
         }
     }
 
