@@ -57,7 +57,7 @@ public final class DisFlow implements FlowEstimator {
     }
 
     /**
-     * An estimator for steps that keep only {@link CoarseFlow}. It has fewer patches and iterations than medium, and takes about half as long. Its fields have at most
+     * An estimator for steps that keep only {@link CoarseFlow}. It has fewer patches and iterations than medium, and takes about two thirds as long. Its fields have at most
      * {@link CoarseFlow#ESTIMATED_SIDE} pixels along the longer side.
      */
     public static DisFlow fast(FlowConfig config) {

@@ -92,14 +92,16 @@ public final class Graph implements TensorNetwork {
 
     /** Loads a model that ships with the program. */
     static Graph load(ShippedModel shipped, Placement placement) {
+        boolean cuda = placement.device().isGpu();
         // An arena would keep the buffers of as many calls as ever ran side by side, through all other steps.
         FailableConsumer<SessionOptions, OrtException> settings = session -> {
             session.setCPUArenaAllocator(false);
             session.setMemoryPatternOptimization(false);
-            // On a CPU, the fused operator takes twice as long as the two that it replaces.
-            session.addConfigEntry("optimization.disable_specified_optimizers", "BiasGeluFusion");
+            if (!cuda) {
+                // The fused operator takes twice as long as the two that it replaces.
+                session.addConfigEntry("optimization.disable_specified_optimizers", "BiasGeluFusion");
+            }
         };
-        boolean cuda = placement.device().isGpu();
         return new Graph(placement, settings, (model, options) -> {
             byte[] graph = shipped.read();
             loadBytes(cuda ? CudaGraph.of(ModelProto.parseFrom(graph)).toByteArray() : graph, model, options);

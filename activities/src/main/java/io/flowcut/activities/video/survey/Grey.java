@@ -30,6 +30,9 @@ public record Grey(int width, int height, byte[] levels) {
     /** The frame, reduced where its longer side has more pixels than these. */
     Grey within(int longest) {
         FrameSize size = new FrameSize(width, height).within(longest);
+        if (size.width() == width && size.height() == height) {
+            return this;
+        }
         try (Mat reduced = PlaneFilter.downsample(mat(), size)) {
             return new Grey(size.width(), size.height(), PlaneFilter.bytes(reduced));
         }
