@@ -28,7 +28,7 @@ import java.util.Optional;
 public record DoubtFinder(
         Host host, VideoInfo video, PipelineConfig config, List<String> advice, StepProgress progress) {
     /** To be raised when a check or its words change. */
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
 
     private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 

@@ -24,11 +24,6 @@ import java.util.stream.Stream;
 final class CrowdFinder {
     /** Frames for each one in which objects are counted. */
     private static final int COUNTING_STEP = 48;
-    /** A frame with so many instances is no sign of a crowd: they may be a pair, or the halves of one object. */
-    private static final int FEW = 2;
-    /** The instances beyond these that the counted frames must have together. A single one is often a mistake. */
-    private static final int SURPLUS = 2;
-
     /** The patches of a frame that is counted or searched, and those of a key frame for each frame of its step. */
     private static final int SAMPLE_PATCHES = 600;
 
@@ -88,9 +83,8 @@ final class CrowdFinder {
      */
     Map<Integer, List<FrameObject>> process(BooleanSupplier besideCrowd) {
         // Counting also gives the first examples of the scene's objects.
-        int[] counts = count();
-        boolean alwaysSeveral = IntStream.of(counts).allMatch(count -> count >= FEW);
-        if (config.alwaysTiled() || isCrowd(counts) || (alwaysSeveral && besideCrowd.getAsBoolean())) {
+        CrowdCount count = count();
+        if (config.alwaysTiled() || count.isCrowd() || (count.isAlwaysSeveral() && besideCrowd.getAsBoolean())) {
             followCrowd();
         } else {
             followSmall(searchForSmall());
@@ -103,15 +97,10 @@ final class CrowdFinder {
     }
 
     boolean isCrowd() {
-        return isCrowd(count());
+        return count().isCrowd();
     }
 
-    private static boolean isCrowd(int[] counts) {
-        return IntStream.of(counts).map(count -> Math.max(0, count - FEW)).sum() >= SURPLUS;
-    }
-
-    /** The number of instances in each frame of a sample. */
-    private int[] count() {
+    private CrowdCount count() {
         List<List<FrameObject>> sample = new ArrayList<>();
         for (int frame :
                 sample(COUNTING_STEP, 1).map(candidates::nearestWithObjectness).toArray()) {
@@ -120,9 +109,15 @@ final class CrowdFinder {
             sample.add(look(here, targets, new Budget(SAMPLE_PATCHES, SAMPLE_PATCHES))
                     .whole());
         }
-        return sample.stream()
-                .mapToInt(instances -> ratedFrom(FOLLOWED, instances).size())
-                .toArray();
+        return new CrowdCount(sample.stream().map(this::count).toList());
+    }
+
+    private CrowdCount.Frame count(List<FrameObject> instances) {
+        List<FrameObject> alike = ratedFrom(FOLLOWED, instances);
+        long unlike = instances.stream()
+                .filter(one -> one.score() >= FOLLOWED && !alike.contains(one))
+                .count();
+        return new CrowdCount.Frame(alike.size(), (int) unlike);
     }
 
     /** The small moving objects that motion sees poorly, in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */

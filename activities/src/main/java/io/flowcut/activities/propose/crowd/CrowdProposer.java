@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
-    private static final int VERSION = 10;
+    private static final int VERSION = 11;
 
     /** @param other makes the proposer whose objects it adds to */
     public static Factory beside(Factory other) {
