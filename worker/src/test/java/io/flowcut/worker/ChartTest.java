@@ -60,7 +60,8 @@ class ChartTest {
     void everyCommandLineOfTheChartIsUnderstood() throws IOException {
         JsonNode commands = json("test/testdata/commands.json");
         assertThat(commands.size()).isGreaterThan(15);
-        String cluster = Files.readString(Path.of("..", "docs", "cluster.md"));
+        String manual = Files.readString(Path.of("..", "docs", "services.md"))
+                + Files.readString(Path.of("..", "docs", "security.md"));
         for (JsonNode command : commands) {
             String from = command.get("from").asText();
             Path file = Files.writeString(
@@ -85,7 +86,7 @@ class ChartTest {
             for (JsonNode variable : command.get("env")) {
                 String name = variable.asText();
                 if (name.startsWith("TEMPORAL_") || name.startsWith("FLOWCUT_")) {
-                    assertThat(cluster).as(from).contains("`" + name + "`");
+                    assertThat(manual).as(from).contains("`" + name + "`");
                 }
             }
         }
