@@ -134,7 +134,8 @@ function showVideos() {
   const player = new Player(find("#player"));
   const videos = find("#videos", HTMLSelectElement);
   for (const v of data.videos)
-    videos.append(new Option(`${v.id} (${v.totalFrames} frames, ${v.tracks.length} tracks)`));
+    const tracks = v.tracks.length === 1 ? "1 track" : `${v.tracks.length} tracks`;
+    videos.append(new Option(`${v.id} (${v.totalFrames} frames, ${tracks})`));
   /** @param {number} index */
   const show = (index) => {
     const video = data.videos[index];
