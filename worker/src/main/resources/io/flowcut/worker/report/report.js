@@ -133,9 +133,10 @@ const quoted = (text) => (/^[\w./:@%+=-]+$/.test(text) ? text : `'${text.replace
 function showVideos() {
   const player = new Player(find("#player"));
   const videos = find("#videos", HTMLSelectElement);
-  for (const v of data.videos)
+  for (const v of data.videos) {
     const tracks = v.tracks.length === 1 ? "1 track" : `${v.tracks.length} tracks`;
     videos.append(new Option(`${v.id} (${v.totalFrames} frames, ${tracks})`));
+  }
   /** @param {number} index */
   const show = (index) => {
     const video = data.videos[index];
