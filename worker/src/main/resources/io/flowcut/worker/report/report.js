@@ -1,5 +1,5 @@
 // The report: what a run was, and its videos in the player.
-import { element, find } from "./dom.js";
+import { counted, element, find } from "./dom.js";
 import { showDoubts } from "./doubts.js";
 import { showOverview } from "./overview.js";
 import { Player } from "./player.js";
@@ -133,10 +133,8 @@ const quoted = (text) => (/^[\w./:@%+=-]+$/.test(text) ? text : `'${text.replace
 function showVideos() {
   const player = new Player(find("#player"));
   const videos = find("#videos", HTMLSelectElement);
-  for (const v of data.videos) {
-    const tracks = v.tracks.length === 1 ? "1 track" : `${v.tracks.length} tracks`;
-    videos.append(new Option(`${v.id} (${v.totalFrames} frames, ${tracks})`));
-  }
+  for (const v of data.videos)
+    videos.append(new Option(`${v.id} (${v.totalFrames} frames, ${counted(v.tracks.length, "track")})`));
   /** @param {number} index */
   const show = (index) => {
     const video = data.videos[index];
