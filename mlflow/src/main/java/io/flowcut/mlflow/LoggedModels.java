@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,13 +28,13 @@ final class LoggedModels {
     /**
      * Makes the model of a run, once.
      *
-     * @param version its version in the registry, which is asked for only when the model is made
+     * @param version its version in the registry
      * @param upload puts the model's files into the folder with this URI
      */
-    void ensure(MlflowServer.Run run, String name, Supplier<Optional<String>> version, Consumer<String> upload) {
+    void ensure(MlflowServer.Run run, String name, Optional<String> version, Consumer<String> upload) {
         try {
             JsonNode model = of(run).map(id -> client.get("logged-models/" + id, Map.of()))
-                    .orElseGet(() -> create(run, name, version.get()))
+                    .orElseGet(() -> create(run, name, version))
                     .at("/model/info");
             String id = model.path("model_id").asText();
             if (!id.isEmpty() && !model.path("status").asText().equals(READY)) {

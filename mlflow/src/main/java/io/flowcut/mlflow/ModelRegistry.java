@@ -107,11 +107,13 @@ final class ModelRegistry {
     }
 
     /**
-     * Makes a version, once for each run, and makes it the champion where it is the better one.
-     *
-     * @return what a user would not expect, and what to use instead
+     * @param version empty where the registry does not allow the model's name
+     * @param note what a user would not expect, and what to use instead
      */
-    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+    record Registered(Optional<String> version, Optional<String> note) {}
+
+    /** Makes a version, once for each run, and makes it the champion where it is the better one. */
+    Registered register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
         try {
             ensureModel(model.name());
         } catch (RefusedException e) {
@@ -119,11 +121,16 @@ final class ModelRegistry {
                 throw e;
             }
             // No later push would change the name.
-            return Optional.of(notRegistered(run, model)
+            String note = notRegistered(run, model)
                     + "; the same training with another name registers it without training again (" + e.getMessage()
-                    + ")");
+                    + ")";
+            return new Registered(Optional.empty(), Optional.of(note));
         }
         String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model));
+        return new Registered(Optional.of(version), chooseChampionIfAllowed(model, version));
+    }
+
+    private Optional<String> chooseChampionIfAllowed(TrackingEvent.ModelRegistered model, String version) {
         try {
             return chooseChampion(model, version);
         } catch (RefusedException e) {
@@ -154,7 +161,7 @@ final class ModelRegistry {
         return client.searchModelVersions("run_id='" + run + "'").getItems();
     }
 
-    Optional<String> versionOf(String run, String name) {
+    private Optional<String> versionOf(String run, String name) {
         return versionsOf(run).stream()
                 .filter(version -> version.getName().equals(name))
                 .map(version -> version.getVersion())

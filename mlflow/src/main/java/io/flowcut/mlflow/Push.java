@@ -192,13 +192,10 @@ final class Push {
         } else if (event instanceof DatasetLogged dataset) {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
-            server.registry().register(run, model).ifPresent(leftOut::add);
+            ModelRegistry.Registered registered = server.registry().register(run, model);
+            registered.note().ifPresent(leftOut::add);
             server.loggedModels()
-                    .ensure(
-                            run,
-                            model.name(),
-                            () -> server.registry().versionOf(run.id(), model.name()),
-                            folder -> uploadModel(runKey, folder));
+                    .ensure(run, model.name(), registered.version(), folder -> uploadModel(runKey, folder));
         } else if (event instanceof RunsLinked linked) {
             server.link(run, started, linked);
         } else if (event instanceof RunEnded ended) {

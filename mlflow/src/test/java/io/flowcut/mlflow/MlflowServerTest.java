@@ -184,14 +184,14 @@ class MlflowServerTest {
         try (MlflowServer server = new MlflowServer(mlflow.uri(), Map.of(), new NoUploader())) {
             MlflowServer.Run run = server.ensureRun("logged", new RunStarted("logged", "r", 1, Map.of(), Map.of()));
             LoggedModels models = server.loggedModels();
-            assertThatThrownBy(() -> models.ensure(run, "cells", () -> Optional.of("7"), uri -> {
+            assertThatThrownBy(() -> models.ensure(run, "cells", Optional.of("7"), uri -> {
                         throw new TrackingException("no room");
                     }))
                     .hasMessage("no room");
             String path = "/api/2.0/mlflow/logged-models/" + models.of(run).orElseThrow();
             assertThat(mlflow.get(path).at("/model/info/status").asText()).endsWith("FAILED");
 
-            models.ensure(run, "cells", () -> Optional.of("7"), uri -> {});
+            models.ensure(run, "cells", Optional.of("7"), uri -> {});
 
             JsonNode model = mlflow.get(path).at("/model/info");
             assertThat(model.path("status").asText()).endsWith("READY");
