@@ -127,9 +127,13 @@ public final class SelfTrainingRun {
     private static String description(Stages stages) {
         Function<SelfTrainStage, String> folder =
                 stage -> Markdown.longCode(Location.of(stages.folder(stage)).toString());
-        return "FlowCut labels videos, trains a model on these labels, and labels the videos again with that model."
-                + " The metrics `check/*` say how good the model is, and the artifact `comparison.png` shows both labels.\n"
-                + "\n- The first labels: " + folder.apply(SelfTrainStage.LABEL)
+        String beginning = stages.learning().isPresent()
+                ? "FlowCut trains a model on a few labelled frames, and labels the videos with that model.\n"
+                        + "\n- The labelled frames: "
+                : "FlowCut labels videos, trains a model on these labels, and labels the videos again with that model."
+                        + " The metrics `check/*` say how good the model is, and the artifact `comparison.png` shows both labels.\n"
+                        + "\n- The first labels: ";
+        return beginning + folder.apply(SelfTrainStage.LABEL)
                 + "\n- The training, with the model: " + folder.apply(SelfTrainStage.TRAIN)
                 + "\n- The model's labels: " + folder.apply(SelfTrainStage.PREDICT);
     }

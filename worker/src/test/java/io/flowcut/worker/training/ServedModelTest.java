@@ -126,6 +126,9 @@ class ServedModelTest {
             succeed(environment, "label ./video0 --out ./learning --learn-from ./first", brief);
         }
         JsonNode runs = mlflow.runs("learning");
+        assertThat(runs.findValuesAsText("value"))
+                .anyMatch(text -> text.contains("The labelled frames: "))
+                .noneMatch(text -> text.contains("comparison.png"));
         assertThat(runs.findValuesAsText("status")).containsOnly("FINISHED");
         List<JsonNode> trainings = runs.valueStream()
                 .filter(run -> run.at("/info/run_name").asText().matches("train .* segments"))
