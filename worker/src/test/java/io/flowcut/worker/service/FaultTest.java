@@ -202,7 +202,7 @@ class FaultTest {
         }
     }
 
-    /** Waits for the moment of a kill; takes one of the workers that are at work off the list. */
+    /** Waits for the moment of a kill; returns one of the workers that are at work. */
     private static ProgramProcess victim(Cluster cluster, List<ProgramProcess> alive, int kill, Random random)
             throws InterruptedException {
         // Spread over the whole job by its own progress, so that every kill meets a worker at work.
@@ -213,9 +213,7 @@ class FaultTest {
         TimeUnit.MILLISECONDS.sleep(random.nextInt(300));
         List<ProgramProcess> ready =
                 alive.stream().filter(ProgramProcess::ready).toList();
-        ProgramProcess victim = ready.get(random.nextInt(ready.size()));
-        alive.remove(victim);
-        return victim;
+        return ready.get(random.nextInt(ready.size()));
     }
 
     @Test
@@ -232,6 +230,7 @@ class FaultTest {
             Random random = new Random(SEED);
             for (int kill = 1; kill <= KILLS; kill++) {
                 ProgramProcess leaving = victim(cluster, alive, kill, random);
+                alive.remove(leaving);
                 alive.add(cluster.beginWorker());
                 assertThat(leaving.terminate(GRACE_SECONDS)).as(leaving::err).isZero();
             }
