@@ -103,9 +103,11 @@ public record FrameTokens(
 
     private static void read(DataInputStream in, float[] values, int first, int step, float[] scale)
             throws IOException {
+        byte[] differences = new byte[values.length / step];
+        in.readFully(differences);
         int last = 0;
-        for (int i = first; i < values.length; i += step) {
-            last = last + in.readByte() & 0xff;
+        for (int i = first, token = 0; i < values.length; i += step, token++) {
+            last = (last + differences[token]) & 0xff;
             values[i] = (last - scale[1]) / scale[0];
         }
     }

@@ -10,6 +10,7 @@ import io.flowcut.activities.propose.foreground.MotionEvidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
@@ -79,13 +80,14 @@ public final class Background {
         }
     }
 
-    /** How alike a pixel of a frame is to a pixel of every sixth image. */
-    private interface Likeness {
-        float of(int pixel, int key, int place);
-    }
-
-    /** For each pixel the mean likeness to images that show its place as ground, and how surely one does, from 0 to 1. */
-    private record Likenesses(float[] likeness, float[] known) {}
+    /**
+     * For each pixel, the means over the images that show its place as ground.
+     *
+     * @param likeness of the pixel to these images
+     * @param usual the likeness that its place has in them, to their own neighbours
+     * @param known how surely an image shows its place as ground, from 0 to 1
+     */
+    private record Likenesses(float[] likeness, float[] usual, float[] known) {}
 
     /**
      * Corrects what is known of the pixels of a shot.
@@ -95,14 +97,15 @@ public final class Background {
      * @return what was added to each pixel, before it was held between 0 and 1
      */
     float[][] process(float[][] objects, List<Evidence> evidence, FlowField grid) {
-        Likenesses[] now = IntStream.range(0, objects.length)
+        float[] unknown = new float[width * height];
+        float[][] usual = IntStream.range(0, least.size())
                 .parallel()
-                .mapToObj(t -> compare(t, objects, evidence, grid, (i, key, place) -> likeness(t, i, key, place)))
-                .toArray(Likenesses[]::new);
-        Likeness usual = (i, key, place) -> now[key * EVERY].likeness()[place];
-        float[][] changes = IntStream.range(0, now.length)
+                .mapToObj(key -> compare(key * EVERY, objects, evidence, grid, any -> unknown)
+                        .likeness())
+                .toArray(float[][]::new);
+        float[][] changes = IntStream.range(0, objects.length)
                 .parallel()
-                .mapToObj(t -> change(now[t], compare(t, objects, evidence, grid, usual)))
+                .mapToObj(t -> change(compare(t, objects, evidence, grid, key -> usual[key])))
                 .toArray(float[][]::new);
         for (int t = 0; t < objects.length; t++) {
             for (int i = 0; i < changes[t].length; i++) {
@@ -131,11 +134,11 @@ public final class Background {
     }
 
     /** What the appearance of the pixels adds to an object, by how alike their places are now and usually. */
-    private static float[] change(Likenesses now, Likenesses usual) {
+    private static float[] change(Likenesses now) {
         float[] change = new float[now.known().length];
         for (int i = 0; i < change.length; i++) {
             float alike = now.likeness()[i];
-            float expected = usual.likeness()[i];
+            float expected = now.usual()[i];
             change[i] = now.known()[i] * (OTHER * Math.max(0, expected - alike) - SAME * Math.min(expected, alike));
         }
         return change;
@@ -143,7 +146,10 @@ public final class Background {
 
     /** Compares a frame with every other sixth one that is near enough. */
     private Likenesses compare(
-            int frame, float[][] objects, List<Evidence> evidence, FlowField grid, Likeness likeness) {
+            int frame, float[][] objects, List<Evidence> evidence, FlowField grid, IntFunction<float[]> usualOfKey) {
+        byte[] picture = pictures.get(frame);
+        float[] usual = new float[width * height];
+        int[] places = new int[width * height];
         float[] sum = new float[width * height];
         float[] ground = new float[width * height];
         int seen = 0;
@@ -156,27 +162,29 @@ public final class Background {
             seen++;
             Homography way = Lists.reverse(steps.get()).stream().reduce(Homography.IDENTITY, Homography::after);
             float[] there = objects[key * EVERY];
-            int[] places = places(way, grid);
+            float[] usualThere = usualOfKey.apply(key);
+            byte[] low = least.get(key);
+            byte[] high = greatest.get(key);
+            findPlaces(way, grid, places);
             for (int i = 0; i < places.length; i++) {
                 int place = places[i];
                 if (place >= 0 && there[place] < 0.5f) {
                     float weight = 1 - 2 * there[place];
                     ground[i] += weight;
-                    sum[i] += weight * likeness.of(i, key, place);
+                    sum[i] += weight * likeness(picture, i, low, high, place);
+                    usual[i] += weight * usualThere[place];
                 }
             }
         }
         for (int i = 0; i < sum.length; i++) {
             sum[i] /= Math.max(ground[i], 1e-3f);
+            usual[i] /= Math.max(ground[i], 1e-3f);
             ground[i] = Math.min(1, ground[i] / Math.max(1, KNOWN * seen));
         }
-        return new Likenesses(sum, ground);
+        return new Likenesses(sum, usual, ground);
     }
 
-    private float likeness(int frame, int pixel, int key, int place) {
-        byte[] picture = pictures.get(frame);
-        byte[] low = least.get(key);
-        byte[] high = greatest.get(key);
+    private static float likeness(byte[] picture, int pixel, byte[] low, byte[] high, int place) {
         int i = 3 * pixel;
         int j = 3 * place;
         float square = LIGHTNESS * beyond(picture[i], low[j], high[j])
@@ -202,9 +210,8 @@ public final class Background {
         return toPixels.after(way).after(toCells);
     }
 
-    /** For each pixel the one that the camera's motion leads to; -1 outside. */
-    private int[] places(Homography way, FlowField grid) {
-        int[] places = new int[width * height];
+    /** Sets for each pixel the one that the camera's motion leads to; -1 outside. */
+    private void findPlaces(Homography way, FlowField grid, int[] places) {
         double[] map = inPixels(way, grid).values();
         for (int y = 0, i = 0; y < height; y++) {
             double u = map[1] * y + map[2];
@@ -218,6 +225,5 @@ public final class Background {
                 places[i] = inside ? ((int) row) * width + (int) column : -1;
             }
         }
-        return places;
     }
 }
