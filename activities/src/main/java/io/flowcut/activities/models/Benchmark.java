@@ -41,7 +41,6 @@ import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -177,7 +176,7 @@ public final class Benchmark {
         if (model == ShippedModel.FUSION) {
             FusionNetwork fusion = new FusionNetwork(runtime);
             float[] plane = Arrays.copyOf(images.of(List.of(frame), 144, 256).values(), 144 * 256);
-            return () -> fusion.process(Collections.nCopies(CUES, plane), 256, new Box(0, 0, 256, 144));
+            return () -> fusion.process(Collections.nCopies(CUES, plane), 256, 144);
         }
         Network<Graph> head = runtime.network(model);
         int width = ShippedModel.OBJECTNESS.card().dimension();

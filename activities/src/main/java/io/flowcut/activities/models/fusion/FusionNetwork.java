@@ -10,8 +10,6 @@ import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.workflows.video.Box;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -33,43 +31,29 @@ public record FusionNetwork(Network<Graph> network) {
         this(runtime.network(ShippedModel.FUSION));
     }
 
-    /**
-     * How surely each pixel of a frame is an object, from 0 to 1.
-     *
-     * @param window the part of the frame that the network sees; outside it, the result is 0
-     */
-    public float[] process(List<float[]> cues, int width, Box window) {
-        int height = cues.get(0).length / width;
-        // The strides then meet the same pixels as in the whole frame, so outlines do not jitter as the window moves.
-        Box aligned = Box.between(
-                roundDown(window.left()),
-                roundDown(window.top()),
-                roundDown(window.right() + MULTIPLE - 1),
-                roundDown(window.bottom() + MULTIPLE - 1));
-        float[] planes = Floats.concat(
-                cues.stream().map(cue -> cut(cue, width, height, aligned)).toArray(float[][]::new));
-        Tensor input = new Tensor(new long[] {1, cues.size(), aligned.height(), aligned.width()}, planes);
-        float[] inside = TensorNetwork.outputs(network, List.of(input)).get(0).values();
-        float[] objects = new float[width * height];
-        for (int y = window.top(); y < window.bottom(); y++) {
-            int from = (y - aligned.top()) * aligned.width() + window.left() - aligned.left();
-            System.arraycopy(inside, from, objects, y * width + window.left(), window.width());
-        }
-        return objects;
+    /** How surely each pixel of a frame is an object, from 0 to 1. */
+    public float[] process(List<float[]> cues, int width, int height) {
+        int across = (width + MULTIPLE - 1) / MULTIPLE * MULTIPLE;
+        int down = (height + MULTIPLE - 1) / MULTIPLE * MULTIPLE;
+        float[] planes = Floats.concat(cues.stream()
+                .map(cue -> fitted(cue, width, height, across, down))
+                .toArray(float[][]::new));
+        Tensor input = new Tensor(new long[] {1, cues.size(), down, across}, planes);
+        Tensor objects = TensorNetwork.outputs(network, List.of(input)).get(0);
+        return fitted(objects.values(), across, down, width, height);
     }
 
-    private static int roundDown(int pixels) {
-        return pixels / MULTIPLE * MULTIPLE;
-    }
-
-    /** A part of a plane, whose last row and column are repeated where the part goes beyond them. */
-    private static float[] cut(float[] plane, int width, int height, Box box) {
-        float[] part = new float[box.width() * box.height()];
-        int inside = Math.min(box.right(), width) - box.left();
-        for (int y = box.top(), to = 0; y < box.bottom(); y++, to += box.width()) {
-            System.arraycopy(plane, Math.min(y, height - 1) * width + box.left(), part, to, inside);
-            Arrays.fill(part, to + inside, to + box.width(), part[to + inside - 1]);
+    /** The upper left part of a plane, or the plane with its last row and column repeated. */
+    private static float[] fitted(float[] plane, int width, int height, int newWidth, int newHeight) {
+        if (width == newWidth && height == newHeight) {
+            return plane;
         }
-        return part;
+        float[] fitted = new float[newWidth * newHeight];
+        for (int y = 0, i = 0; y < newHeight; y++) {
+            for (int x = 0; x < newWidth; x++) {
+                fitted[i++] = plane[Math.min(y, height - 1) * width + Math.min(x, width - 1)];
+            }
+        }
+        return fitted;
     }
 }

@@ -3,9 +3,7 @@ package io.flowcut.activities.propose.foreground;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -22,10 +20,6 @@ public record Fusion(FusionNetwork network) {
     private static final float GAINED = 0.15f;
     /** Share of a region that has to move, or be found by the rules. */
     private static final float BACKED = 0.25f;
-    /** The graph's score from which a pixel that the rules found is more than noise of the background. */
-    private static final float PLAUSIBLE = 0.3f;
-    /** Pixels around the candidates that the network sees too. */
-    private static final int MARGIN = 10;
 
     /** How surely each pixel of each frame is an object, from 0 to 1. */
     public float[][] process(ShotForeground shot) {
@@ -41,9 +35,7 @@ public record Fusion(FusionNetwork network) {
     }
 
     private float[] decide(ShotForeground shot, Cues cues, int frame) {
-        float[] objects = window(shot, frame)
-                .map(window -> network.process(cues.of(frame), shot.width(), window))
-                .orElseGet(() -> new float[shot.width() * shot.height()]);
+        float[] objects = network.process(cues.of(frame), shot.width(), shot.height());
         float[] found = shot.objects()[frame];
         float[] speed = cues.speed(frame);
         float[] objectness = cues.objectness(frame);
@@ -62,18 +54,5 @@ public record Fusion(FusionNetwork network) {
             objects[i] = regions[i] > 0 && surplus[regions[i]] < 0 ? 0 : objects[i];
         }
         return objects;
-    }
-
-    /** The part of a frame that is worth the network's time. It corrects outlines, and hardly ever finds an object far from all candidates. */
-    private static Optional<Box> window(ShotForeground shot, int frame) {
-        int width = shot.width();
-        int height = shot.height();
-        float[] found = shot.objects()[frame];
-        float[] scores = shot.scores().pixels(frame, width, height);
-        float[] moving =
-                shot.scores().resized(shot.scores().evidence().get(frame).moving(), width, height);
-        return BinaryMask.where(width, height, i -> found[i] > 0.5f && (scores[i] > PLAUSIBLE || moving[i] > 0.5f))
-                .box()
-                .map(box -> box.grown(MARGIN, MARGIN).within(new Box(0, 0, width, height)));
     }
 }

@@ -24,12 +24,9 @@ final class ShotGraph {
     private static final double SURROUNDINGS = 2;
 
     /** Tokens that all others are compared with; a small or fast object has to have some at each place that it comes to. */
-    private static final int LANDMARKS = 16384;
+    private static final int LANDMARKS = 32768;
 
-    /** The landmarks that a token is joined to, and the weight of such an edge beside one to a neighbour. */
-    private static final int ALIKE = 4;
-
-    private static final float ALIKE_WEIGHT = 2;
+    private static final int ALIKE = 8;
     /** Square of the distance beyond which tokens are not joined. */
     private static final float FARTHEST = 12;
     /** Numbers that a token is compared by: place, colours, deviation, colours of the surroundings. */
@@ -138,11 +135,7 @@ final class ShotGraph {
                 int found = search.around(i, FARTHEST);
                 for (int k = 0; k < found; k++) {
                     if (search.which[k] != i) {
-                        join(
-                                i,
-                                BESIDE.length + k,
-                                search.which[k],
-                                ALIKE_WEIGHT * (float) Math.exp(-search.nearest[k] / 2));
+                        join(i, BESIDE.length + k, search.which[k], (float) Math.exp(-search.nearest[k] / 2));
                     }
                 }
             }

@@ -29,7 +29,7 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
-    private static final int VERSION = 26;
+    private static final int VERSION = 25;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.method().has(RequestedMethod.Proposer.MOTION)) {

@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.fusion.FusionNetwork;
-import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.config.InstancesConfig;
-import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -85,10 +81,10 @@ class FusionTest {
     void theNetworkTakesAnySizeAndAnswersTheSameWhateverItSawBefore() {
         float[] plane = new PannedShot(0, 10).plane(0, 36, 212);
         FusionNetwork network = Runtimes.FUSION;
-        float[] first = network.process(Collections.nCopies(16, plane), 212, new Box(0, 0, 212, 36));
-        assertThat(network.process(Collections.nCopies(16, new float[4 * 216]), 4, new Box(0, 0, 4, 216)))
+        float[] first = network.process(Collections.nCopies(16, plane), 212, 36);
+        assertThat(network.process(Collections.nCopies(16, new float[4 * 216]), 4, 216))
                 .hasSize(4 * 216);
-        assertThat(network.process(Collections.nCopies(16, plane), 212, new Box(0, 0, 212, 36)))
+        assertThat(network.process(Collections.nCopies(16, plane), 212, 36))
                 .hasSize(plane.length)
                 .isEqualTo(first);
     }
@@ -122,26 +118,5 @@ class FusionTest {
             }
         }
         return (double) both / either;
-    }
-
-    @Test
-    void aWindowAtAnyPlaceGivesNearlyTheMaskOfTheWholeFrameAndNothingOutside() {
-        PannedShot shot = new PannedShot(2, 60, 64, 68, 72, 76);
-        ShotForeground found = ShotForeground.of(
-                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
-                .orElseThrow();
-        List<float[]> cues = new Cues(found).of(2);
-        Box frame = new Box(0, 0, found.width(), found.height());
-        Function<Box, Rle> maskIn = window -> Rle.encode(
-                BinaryMask.likely(Runtimes.FUSION.process(cues, frame.width(), window), frame.width(), frame.height()));
-        Rle whole = maskIn.apply(frame);
-        Box square = whole.box();
-
-        for (int margin : new int[] {10, 13, 17}) {
-            assertThat(whole.iou(maskIn.apply(square.grown(margin, margin).within(frame))))
-                    .isGreaterThan(0.95);
-        }
-        Box half = new Box(0, 0, square.left() + square.width() / 2, frame.height());
-        assertThat(maskIn.apply(half).box().right()).isEqualTo(half.right());
     }
 }
