@@ -2,11 +2,14 @@
 
 import json
 import shutil
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
 from benchmark_copies import COPIES, write_copy
+from benchmark_generated import SCENES, write_generated
 from benchmark_inputs import write_examples, write_prompts
+from benchmark_sets import SETS
 from measure import flowcut
 
 SAM = "facebook/sam2.1-hiera-tiny"
@@ -16,8 +19,6 @@ DINOV2 = "facebook/dinov2-small"
 CLASSES = "swan,bicycle,person,car,cow,horse,rope,surfboard,dog,motorbike,pig,gun"
 CUTS = "--preset paper-cpu"
 FLOW_IMAGE = f"{CUTS} --set features.flowImage=true --set ncut.tau=0.35"
-# The sets that are also labelled in each of their copies.
-COPIED = ("davis17", "street", "robots", "nuclei")
 TRAININGS = {"training": "", "short-training": "--set training.steps=1000 --set training.learningRate=0.001"}
 
 
@@ -34,14 +35,13 @@ class Run(NamedTuple):
     reuses: str = ""
     # What is made from the ground truth: "prompts", "crops" or "masks".
     given: str = ""
-    # The one of COPIES that is labelled in place of the clips.
-    copy: str = ""
 
 
+# The default's run has the name of its set, and that of another method is SET-METHOD.
 RUNS = {
-    **{clips: Run(clips) for clips in (*COPIED, "third", "fixed", "grey", "animals", "cells")},
+    **{name: Run(name) for name in SETS},
+    **{f"{name}-best": Run(name, "--preset best", (SAM,)) for name in SETS},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
-    **{f"{clips}-{copy}": Run(clips, copy=copy) for clips in COPIED for copy in COPIES},
     **{f"{name}-no-davis": Run(name, "--set features.model=no-davis") for name in ("davis17", "animals")},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{
@@ -51,18 +51,16 @@ RUNS = {
     "davis17-text": Run("davis17", f"--classes {CLASSES}", (SIGLIP,), reuses="davis17"),
     "davis17-crops": Run("davis17", given="crops", reuses="davis17"),
     "davis17-masks": Run("davis17", given="masks", reuses="davis17"),
-    "davis17-sam": Run("davis17", "--preset best", (SAM,)),
-    "third-sam": Run("third", "--preset best", (SAM,), reuses="third"),
     "street-detector": Run("street", "--detector detr-resnet-50 --classes person", (SAM, DETR)),
-    "davis17-detector": Run("davis17", "--detector detr-resnet-50 --preset best", (SAM, DETR), reuses="davis17-sam"),
+    "davis17-detector": Run("davis17", "--detector detr-resnet-50 --preset best", (SAM, DETR), reuses="davis17-best"),
     "davis17-prompts": Run("davis17", downloads=(SAM,), given="prompts"),
     "street-prompts": Run("street", downloads=(SAM,), given="prompts", videos="MOT*"),
-    "cuts": Run("davis17", CUTS),
-    "cuts-appearance": Run("davis17", f"{CUTS} --set ncut.alpha=1", reuses="cuts"),
-    "cuts-motion": Run("davis17", f"{CUTS} --set ncut.alpha=0", reuses="cuts"),
-    "cuts-flow-image": Run("davis17", FLOW_IMAGE),
-    "cuts-flow-image-alone": Run("davis17", f"{FLOW_IMAGE} --set ncut.alpha=0", reuses="cuts-flow-image"),
-    "cuts-dinov2": Run(
+    "davis17-cuts": Run("davis17", CUTS),
+    "davis17-cuts-appearance": Run("davis17", f"{CUTS} --set ncut.alpha=1", reuses="davis17-cuts"),
+    "davis17-cuts-motion": Run("davis17", f"{CUTS} --set ncut.alpha=0", reuses="davis17-cuts"),
+    "davis17-cuts-flow-image": Run("davis17", FLOW_IMAGE),
+    "davis17-cuts-flow-image-alone": Run("davis17", f"{FLOW_IMAGE} --set ncut.alpha=0", reuses="davis17-cuts-flow-image"),
+    "davis17-cuts-dinov2": Run(
         "davis17", f"{CUTS} --set features.model=dinov2-small --set features.size=auto --set ncut.tau=0.2", (DINOV2,)
     ),
     "street-model": Run("street", teacher="street"),
@@ -77,11 +75,19 @@ RUNS = {
 }
 
 
-class Runs(NamedTuple):
-    """Makes each run when it is first needed, and keeps it in a folder of its name."""
+def run_of(name: str) -> tuple[Run, str]:
+    """A name of RUNS may be followed by the one of COPIES that is labelled in place of its clips."""
+    run, _, copy = name.rpartition("-")
+    return (RUNS[run], copy) if copy in COPIES else (RUNS[name], "")
+
+
+@dataclass
+class Runs:
+    """Makes each run when it is first needed, in a folder of its name. FlowCut reuses the steps that it finds there."""
 
     data: Path
     out: Path
+    made: set[Path] = field(default_factory=set)
 
     def download(self, model: str) -> None:
         if not (self.out / "models" / Path(model).name).exists():
@@ -89,22 +95,26 @@ class Runs(NamedTuple):
 
     def clips(self, name: str) -> Path:
         """The folder with the videos and the ground truth of a run."""
-        run = RUNS[name]
+        run, copy = run_of(name)
         original = self.data / run.clips
-        return write_copy(original, run.copy, self.out / name / "clips") if run.copy else original
+        if run.clips in SCENES:
+            original = write_generated(run.clips, self.out / run.clips / "clips")
+        return write_copy(original, copy, self.out / f"{run.clips}-{copy}" / "clips") if copy else original
 
     def model(self, teacher: str, kind: str = "training") -> Path:
         dataset, training = self.out / teacher / "dataset", self.out / teacher / kind
-        if not (training / "training.json").exists():
+        if training not in self.made:
+            self.made.add(training)
             flowcut("dataset", "assemble", self.labels(teacher), "--out", dataset, "--set", "assembly.valShare=0", "-q")
             flowcut("train", "--data", dataset, "--out", training, *TRAININGS[kind].split(), "-q")
         return training / "model"
 
     def labels(self, name: str) -> Path:
-        run, folder = RUNS[name], self.out / name
+        (run, copy), folder = run_of(name), self.out / name
         labels, clips = folder / "labels", self.clips(name)
-        if (labels / "report.html").exists():
+        if labels in self.made:
             return labels
+        self.made.add(labels)
         for model in run.downloads:
             self.download(model)
         videos = sorted((clips / "Videos").glob(run.videos))
@@ -115,7 +125,7 @@ class Runs(NamedTuple):
             command += ["--prompts", write_prompts(clips, videos, folder / "prompts")]
         elif run.given:
             command += ["--examples", write_examples(clips, folder / "examples", run.given == "masks")]
-        if run.reuses:
+        if run.reuses and not copy:
             store = ".flowcut/artifacts"
             shutil.copytree(self.labels(run.reuses) / store, labels / store, dirs_exist_ok=True)
         from_nothing = not labels.exists()

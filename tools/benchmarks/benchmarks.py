@@ -1,28 +1,31 @@
 #!/usr/bin/env python3
-"""Measures the numbers of the documents, and makes their images.
+"""Tells whether the labels got worse, measures the numbers of the documents, and makes their images.
 
+    tools/benchmarks/benchmarks.py DATA OUT --sets SET... [--methods METHOD...] [--copies COPY...] [--record]
     tools/benchmarks/benchmarks.py DATA OUT [PART...]
 
-DATA has the folders davis17, third, fixed, grey and street. Each has Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
+The first form scores methods on sets, and compares with scores.csv. It exits with 1 on a loss beyond the noise of the
+recorded copies. Each call labels again, and reuses the steps in OUT whose versions and settings are the same. It needs
+numpy, Pillow and OpenCV, and ffmpeg for copies. The generated sets need nothing of DATA.
+
+DATA has the folders davis17, third, scenes, fixed, grey and street, with Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
 gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
-The folders robots and nuclei have Videos and gt. docs/benchmarks.md names the clips.
+The folders subjects, football, robots and nuclei have Videos and gt. docs/benchmarks.md names the clips.
 The folder footage has CLIP.mp4 for the images: screenshots.py names these clips, and README.md their sources.
 
-It needs its requirements.txt, ffmpeg, chromium and chromedriver. All parts together take hours on two cores. Each
-prints its numbers and keeps them in OUT/results; the images go to OUT/images. A second call reuses what OUT has, so
-take a new OUT after a change of the program. FLOWCUT names another program than ./flowcut.
-The part tutorial-pages also needs the program temporal.
-
-Judge a change of the method by the parts davis17-copies and street-copies: the mean over a set and five copies of it.
+The parts need requirements.txt, ffmpeg, chromium and chromedriver, and together take hours on two cores. Each prints
+its numbers and keeps them in OUT/results; the images go to OUT/images. A second call prints what was kept, so take a
+new OUT after a change of the program. The part tutorial-pages also needs the program temporal.
+FLOWCUT names another program than ./flowcut.
 """
 
 import argparse
+import importlib
 import json
 import os
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -31,10 +34,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import overlays
-import screenshots
+import benchmark_scores
 from benchmark_copies import COPIES
-from benchmark_runs import COPIED, RUNS, SAM, Runs
+from benchmark_generated import SCENES
+from benchmark_runs import RUNS, SAM, Runs
+from benchmark_scores import DEFAULT, ORIGINAL, Comparison, Row, Scores
+from benchmark_sets import SETS, evaluate, evaluations, scores
 from measure import FLOWCUT, flowcut, result
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -48,22 +53,6 @@ def numbers(metrics: dict[str, Any]) -> dict[str, float]:
 
 def line(title: str, metrics: dict[str, Any]) -> str:
     return f"{title}: {', '.join(f'{key} {round(value, 3)}' for key, value in numbers(metrics).items())}"
-
-
-def evaluate(kind: str, truth: Path, predicted: Path) -> dict[str, Any]:
-    return result("evaluate", *kind.split(), "--gt", truth, "--pred", predicted)
-
-
-def evaluations(name: str, runs: Runs) -> dict[str, dict[str, Any]]:
-    """The metrics of a run, by the kind of evaluation."""
-    truth, labels = runs.clips(name), runs.labels(name)
-    if RUNS[name].clips == "street":
-        return {kind: evaluate(kind, truth, labels) for kind in ("mot", "mot --masks")}
-    if RUNS[name].clips in ("animals", "robots", "nuclei"):
-        return {"mot --centres": evaluate("mot --centres", truth, labels)}
-    if RUNS[name].clips == "cells":
-        return {"mot --masks": evaluate("mot --masks", truth, labels)}
-    return {"tracks": evaluate("tracks", truth, labels / "masks")}
 
 
 def learned(clips: str, kind: str, runs: Runs) -> Iterator[str]:
@@ -93,17 +82,8 @@ def self_trained(name: str, options: str, apart: bool, runs: Runs) -> Iterator[s
     yield line(kind, evaluate(kind, truth, predicted / "masks" if kind == "tracks" else predicted))
 
 
-def over_copies(clips: str, runs: Runs) -> Iterator[str]:
-    """The mean and the spread of each metric over a set and its copies."""
-    evaluated = [evaluations(name, runs) for name in (clips, *(f"{clips}-{copy}" for copy in COPIES))]
-    for kind, first in evaluated[0].items():
-        values = {key: [copy[kind][key] for copy in evaluated] for key in numbers(first)}
-        for title, summary in (("mean", statistics.fmean), ("lowest", min), ("highest", max)):
-            yield line(f"{kind}, {title}", {key: summary(found) for key, found in values.items()})
-
-
 def named_rightly(truth: Path, labels: Path) -> str:
-    names, right = overlays.class_names(labels), []
+    names, right = importlib.import_module("overlays").class_names(labels), []
     for clip, classes in json.loads((truth / "classes.json").read_text()).items():
         scores = result("evaluate", "tracks", "--gt", truth / "Annotations" / clip, "--pred", labels / "masks" / clip)
         for number, track in scores["trackOfObject"].items():
@@ -115,8 +95,8 @@ def named_rightly(truth: Path, labels: Path) -> str:
 def metrics(name: str, runs: Runs) -> Iterator[str]:
     run, labels = RUNS[name], runs.labels(name)
     truth = runs.clips(name)
-    yield from (line(kind, found) for kind, found in evaluations(name, runs).items())
-    if name in ("davis17", "davis17-sam", "davis17-detector", "davis17-prompts"):
+    yield from (line(kind, found) for kind, found in evaluations(run.clips, truth, labels).items())
+    if name in ("davis17", "davis17-best", "davis17-detector", "davis17-prompts"):
         kind = "davis --semi-supervised" if run.given else "davis"
         yield line(kind, evaluate(kind, truth / "Annotations", labels / "masks"))
     if name in ("davis17-text", "davis17-crops", "davis17-masks"):
@@ -167,9 +147,13 @@ def review_speed(runs: Runs) -> Iterator[str]:
     yield from printed("./mvnw", "-q", "-B", "-pl", "worker", "-am", "test", *only, f"-Dflowcut.data={runs.data}")
 
 
+def images(module: str, function: str, runs: Runs) -> Iterator[str]:
+    """Imports the module only now, so that scoring does not need a browser's driver."""
+    yield from getattr(importlib.import_module(module), function)(runs)
+
+
 PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{name: partial(metrics, name) for name in RUNS},
-    **{f"{clips}-copies": partial(over_copies, clips) for clips in COPIED},
     "animals-learned": partial(learned, "animals", "mot --centres"),
     "cells-learned": partial(learned, "cells", "mot --masks"),
     **{f"{name}-self-trained": partial(self_trained, name, "", False) for name in ("street", "davis17")},
@@ -189,32 +173,78 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     "idle-footage": partial(script, "idle_footage", "--size 428x240"),
     "sam-sizes": sam_sizes,
     "review-speed": review_speed,
-    "overlays": overlays.draw,
-    "report-page": screenshots.report,
-    "review-page": screenshots.review,
-    "tutorial-pages": screenshots.tutorials,
-    "mlflow-pages": screenshots.mlflow,
+    "overlays": partial(images, "overlays", "draw"),
+    "report-page": partial(images, "screenshots", "report"),
+    "review-page": partial(images, "screenshots", "review"),
+    "tutorial-pages": partial(images, "screenshots", "tutorials"),
+    "mlflow-pages": partial(images, "screenshots", "mlflow"),
 }
 
 
-def main() -> None:
+def run_name(method: str, clips: str) -> str:
+    return clips if method == DEFAULT else f"{clips}-{method}"
+
+
+def score(method: str, clips: str, copies: list[str], runs: Runs) -> Scores:
+    measured: Scores = {}
+    for copy in (ORIGINAL, *copies):
+        name = run_name(method, clips) + ("" if copy == ORIGINAL else f"-{copy}")
+        for (metric, clip), value in scores(clips, runs.clips(name), runs.labels(name)).items():
+            measured.setdefault(Row(method, clips, metric, clip), {})[copy] = round(value, 3)
+    return measured
+
+
+def compare(given: argparse.Namespace, runs: Runs) -> None:
+    failures: list[Row] = []
+    for method in given.methods:
+        for clips in given.sets:
+            comparison = Comparison(score(method, clips, given.copies, runs), benchmark_scores.read())
+            print(*comparison.lines(), sep="\n", flush=True)
+            if given.record:
+                benchmark_scores.record(comparison.measured)
+            else:
+                failures += comparison.failures()
+    if failures:
+        sys.exit(f"worse, or not recorded: {'; '.join(f'{row.method} on {row.set}, {row.metric}' for row in failures)}")
+
+
+def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("data", type=Path)
     parser.add_argument("out", type=Path)
-    parser.add_argument("parts", nargs="*", default=list(PARTS), help=", ".join(PARTS))
+    parser.add_argument("parts", nargs="*", help=", ".join(PARTS))
+    parser.add_argument("--sets", nargs="+", default=[], choices=SETS, metavar="SET", help=", ".join(SETS))
+    methods = "default, best, or what follows the set in the name of a part, such as detector"
+    parser.add_argument("--methods", nargs="+", default=[DEFAULT], metavar="METHOD", help=methods)
+    parser.add_argument("--copies", nargs="+", default=[], choices=COPIES, metavar="COPY", help=", ".join(COPIES))
+    parser.add_argument("--record", action="store_true", help="write the scores to scores.csv and docs/benchmarks.md")
     given = parser.parse_args()
-    for name in given.parts:
-        if name not in PARTS:
-            parser.error(f"{name}: no such part; --help lists them")
-        run = RUNS.get(name.removesuffix("-copies"))
-        if run and not (videos := given.data / run.clips / "Videos").is_dir():
+    if given.sets and given.parts:
+        parser.error("give either parts or --sets")
+    if not given.sets:
+        if given.copies or given.record or given.methods != [DEFAULT]:
+            parser.error("--methods, --copies and --record need --sets")
+        given.parts = given.parts or list(PARTS)
+    if given.copies and not shutil.which("ffmpeg"):
+        parser.error("--copies: needs the program ffmpeg")
+    for name in given.parts or [run_name(method, clips) for method in given.methods for clips in given.sets]:
+        if name not in (PARTS if given.parts else RUNS):
+            parser.error(f"{name}: no such {'part' if given.parts else 'method on this set'}; --help lists them")
+        run = RUNS.get(name)
+        if run and run.clips not in SCENES and not (videos := given.data / run.clips / "Videos").is_dir():
             parser.error(f"{videos}: no such folder")
-        if run and (run.copy or name.endswith("-copies")) and not shutil.which("ffmpeg"):
-            parser.error(f"{name}: needs the program ffmpeg")
+    return given
+
+
+def main() -> None:
+    given = arguments()
     runs = Runs(given.data.resolve(), given.out.resolve())
     os.environ["FLOWCUT_MODELS_CACHE"] = str(runs.out / "models")
     # Benchmarks must not register models on the user's own server.
     os.environ.pop("MLFLOW_TRACKING_URI", None)
+    if given.sets:
+        compare(given, runs)
+        return
     for folder in ("results", "images"):
         (runs.out / folder).mkdir(parents=True, exist_ok=True)
     for name in given.parts:

@@ -246,7 +246,7 @@ def listens(port: int) -> bool:
 
 
 def mlflow(runs: Runs) -> Iterator[str]:
-    outputs = [runs.labels(name) for name in ("davis17", "davis17-sam")]
+    outputs = [runs.labels(name) for name in ("davis17", "davis17-best")]
     for labels in outputs:
         flowcut("evaluate", "davis", "--gt", runs.data / "davis17/Annotations", "--pred", labels / "masks")
     training = runs.model("davis17").parent

@@ -130,10 +130,11 @@ final class ClipScores {
     }
 
     Map<String, Object> json() {
-        record Row(int frames, int objects, double firstTrackIou, double meanJ) {}
+        record Row(int frames, int objects, double firstTrackIou, double meanJ, double unionIou) {}
         Map<String, Row> rows = new LinkedHashMap<>();
-        results.forEach((name, clip) ->
-                rows.put(name, new Row(clip.frames(), clip.objects().size(), clip.firstTrackIou(), clip.meanJ())));
+        results.forEach((name, clip) -> rows.put(
+                name,
+                new Row(clip.frames(), clip.objects().size(), clip.firstTrackIou(), clip.meanJ(), clip.unionIou())));
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("clipsScored", results.size());
         json.put("clipsOfTruth", clips);

@@ -1,0 +1,80 @@
+"""Draws three small sets with ground truth, one for each way in which the default finds objects."""
+
+import shutil
+from pathlib import Path
+from typing import NamedTuple
+
+import cv2
+import numpy as np
+from numpy.typing import NDArray
+from PIL import Image
+
+FRAMES = 24
+
+
+class Scene(NamedTuple):
+    width: int
+    height: int
+    # The camera's speed, in pixels a frame.
+    pan: int
+    # The objects stand in a grid of this size, and never touch.
+    columns: int
+    rows: int
+    # Half the width and half the height of an object.
+    radii: tuple[int, int]
+
+
+SCENES = {
+    "generated-pan": Scene(432, 240, pan=3, columns=1, rows=1, radii=(60, 44)),
+    "generated-small": Scene(1280, 720, pan=3, columns=4, rows=3, radii=(7, 14)),
+    "generated-fixed": Scene(432, 240, pan=0, columns=2, rows=2, radii=(14, 8)),
+}
+
+
+def texture(random: np.random.RandomState, width: int, height: int, colour: tuple[int, ...]) -> NDArray[np.uint8]:
+    """Has detail at several scales, which optical flow needs."""
+    image = np.full((height, width, 3), colour, np.float64)
+    for cell in (3, 12, 48):
+        noise = random.normal(0, 8, (height // cell + 2, width // cell + 2))
+        image += cv2.resize(noise, (width, height), interpolation=cv2.INTER_CUBIC)[..., None]
+    return np.clip(image, 0, 255).astype(np.uint8)
+
+
+def draw(scene: Scene, video: Path, masks: Path) -> None:
+    # Unlike numpy's newer generators, this one gives the same numbers in every version.
+    random = np.random.RandomState(0)
+    ground = texture(random, scene.width + scene.pan * FRAMES, scene.height, (110, 150, 125))
+    across, down = scene.radii
+    y, x = np.mgrid[-down : down + 1, -across : across + 1]
+    shape = (x / across) ** 2 + (y / down) ** 2 < 1
+    colours = ((40, 40, 190), (170, 60, 30), (45, 35, 40))
+    objects = [texture(random, 2 * across + 1, 2 * down + 1, colours[k % 3]) for k in range(scene.columns * scene.rows)]
+    writer = cv2.VideoWriter(str(video), cv2.VideoWriter.fourcc(*"FFV1"), 24, (scene.width, scene.height))
+    for frame in range(FRAMES):
+        image = ground[:, scene.pan * frame :][:, : scene.width].copy()
+        labels = np.zeros(image.shape[:2], np.uint8)
+        time = frame - FRAMES // 2
+        for k, pixels in enumerate(objects):
+            row, column = divmod(k, scene.columns)
+            left = round((column + 0.5) * scene.width / scene.columns) + (3 + k % 3) * time - across
+            top = round((row + 0.5) * scene.height / scene.rows) + (-1) ** k * time - down
+            box = np.s_[top : top + shape.shape[0], left : left + shape.shape[1]]
+            image[box][shape] = pixels[shape]
+            labels[box][shape] = k + 1
+        writer.write(image)
+        Image.fromarray(labels).convert("P").save(masks / f"{frame:05d}.png")
+    writer.release()
+
+
+def write_generated(name: str, to: Path) -> Path:
+    """Writes one of the SCENES as a set of one clip, unless that was done before."""
+    if to.exists():
+        return to
+    unfinished = to.with_suffix(".part")
+    if unfinished.exists():
+        shutil.rmtree(unfinished)
+    videos, masks = unfinished / "Videos", unfinished / "Annotations" / name
+    videos.mkdir(parents=True)
+    masks.mkdir(parents=True)
+    draw(SCENES[name], videos / f"{name}.mkv", masks)
+    return unfinished.rename(to)
