@@ -32,6 +32,7 @@ import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.propose.prompts.PromptReader;
 import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.workflows.GpuUse;
@@ -252,6 +253,11 @@ class ArchitectureTest {
         assertThat(PlanVersion.CURRENT)
                 .as("PlanVersion.CURRENT is to be raised to %d", sum)
                 .isEqualTo(sum);
+        // Builds between two releases had these numbers, and stores may hold what they computed.
+        assertThat(PlanVersion.CURRENT).as("skip this PlanVersion").isNotEqualTo(186);
+        Field motion = classes.get(MotionProposer.class).getField("VERSION").reflect();
+        motion.setAccessible(true);
+        assertThat(motion.get(null)).as("skip this version of MotionProposer").isNotEqualTo(26);
     }
 
     /** In the order of the pipeline: a package uses none that comes after it. */

@@ -109,7 +109,7 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1", "efefd03e, 0.1"})
+    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1", "efefd03e, 0.1", "a24d72ef, 0.1"})
     void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
         unpackRelease(release);
         var before = trainingObjects("dataset");
@@ -332,7 +332,7 @@ class ReleasedOutputTest extends CommandTest {
 
     /** The models of these releases are too large for the repository, so each release itself trains one. */
     @ParameterizedTest
-    @CsvSource({"OLDEST, 913ce73d, blue red crate", "LAST, 31aa8f7f, red blue crate"})
+    @CsvSource({"OLDEST, 913ce73d, blue red crate", "EARLIER_PLAN, 31aa8f7f, red blue crate", "LAST, 31aa8f7f, red blue crate"})
     void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
         unpackRelease(commit);
         List<String> train = List.of(briefTraining());
@@ -482,6 +482,22 @@ class ReleasedOutputTest extends CommandTest {
                 "--set=network.weights=" + path("model"),
                 "--set=training.steps=2");
         assertThat(json("trained/model/model.json").get("step").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void aSplitAndDeletionsOfAReviewSurviveLabellingAgain() throws IOException {
+        unpackRelease("a24d72ef");
+        assertThat(exportedMasks("labels"))
+                .map(masks -> masks.findValues("counts").size())
+                .containsExactlyInAnyOrder(12, 30);
+        List<String> corrected = checked(json("labels/annotations.json"));
+
+        succeed("label", path("clip.mp4"), "--out", path("labels"));
+
+        assertThat(exportedMasks("labels"))
+                .map(masks -> masks.findValues("counts").size())
+                .containsExactlyInAnyOrder(12, 30);
+        assertThat(checked(json("labels/annotations.json"))).isNotEmpty().isEqualTo(corrected);
     }
 
     private String[] briefTraining() {

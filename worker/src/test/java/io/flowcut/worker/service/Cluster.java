@@ -130,6 +130,14 @@ final class Cluster implements AutoCloseable {
         return run.lastLine();
     }
 
+    String submitByRelease(ProgramProcess.Release release, Path inputs) throws InterruptedException {
+        List<String> arguments = quick("submit", inputs.toString(), "--out", out().toString(), "--name", "t");
+        try (ProgramProcess submit = ProgramProcess.released(release, folder, "submit", environment, arguments)) {
+            assertThat(submit.waitFor(120)).as(submit.err()).isZero();
+            return submit.out().strip();
+        }
+    }
+
     /** Starts a worker and waits until it polls. */
     ProgramProcess worker(String... more) throws InterruptedException {
         ProgramProcess worker = beginWorker(more);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Workers of the last release and of today share jobs on a real Temporal server. */
+/** Workers of releases and of today share jobs on a real Temporal server. */
 @Tag("slow")
 class UpgradeTest {
     private static final int VIDEOS = 4;
@@ -63,7 +63,7 @@ class UpgradeTest {
     @Test
     void eachVideoGetsTheLabelsOfOneVersionThroughUpgradeAndRollback() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
+            ProgramProcess released = cluster.beginReleasedWorker(Release.EARLIER_PLAN);
             Path videos = Cluster.videos(folder, VIDEOS, 16);
             String job = cluster.submit(videos, "--set", "dataset.parallelism=1");
             pauseInVideo(cluster, job, 1);
@@ -74,7 +74,7 @@ class UpgradeTest {
             assertThat(planned.plan()).isNotNull();
             assertThat(cluster.run("status", job).out()).contains("motion: probe, flow, tokens, objects");
 
-            cluster.beginReleasedWorker(Release.LAST);
+            cluster.beginReleasedWorker(Release.EARLIER_PLAN);
             assertThat(today.terminate(60)).isZero();
             cluster.jobs().resume(job);
             awaitMessage(
@@ -99,7 +99,7 @@ class UpgradeTest {
             assertThat(alone.exitCode()).as(alone.err()).isZero();
             Path earlier = folder.resolve("earlier");
             try (ProgramProcess release = ProgramProcess.released(
-                    Release.LAST,
+                    Release.EARLIER_PLAN,
                     folder,
                     "earlier",
                     Map.of(),
@@ -113,6 +113,28 @@ class UpgradeTest {
                         .hasSizeGreaterThan(16)
                         .isEqualTo(labels(byToday.get(i) ? plain : earlier, video));
             }
+        }
+    }
+
+    @Test
+    void aJobThatTheLastReleaseSubmittedAndBeganIsFinishedAfterTheUpgrade() throws Exception {
+        try (Cluster cluster = new Cluster(server, folder)) {
+            ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
+            Path videos = Cluster.videos(folder, 2, 8);
+            String job = cluster.submitByRelease(Release.LAST, videos);
+            pauseInVideo(cluster, job, 1);
+            theReleaseFinishesADefaultJob(
+                    cluster, Cluster.videos(folder.resolve("other"), 1, 16).resolve("video-0"));
+            assertThat(released.terminate(60)).isZero();
+
+            assertThat(cluster.submit(videos)).isEqualTo(job);
+            cluster.workerInThisProcess();
+            cluster.jobs().resume(job);
+            Cluster.Run result = cluster.result(job);
+
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(cluster.out().resolve("run.json")).content().contains("video-0", "video-1");
+            assertThat(cluster.out().resolve("masks/video-1").toFile().list()).hasSize(8);
         }
     }
 

@@ -14,6 +14,7 @@ import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
+import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -121,6 +122,7 @@ public final class LabellingWorkers {
                     TrainingWorkflowImpl.class,
                     AssembleDatasetImpl.class,
                     SelfTrainImpl.class,
+                    TrainModelImpl.class,
                     LabelVideosImpl.class);
             WorkflowReplayer.replayWorkflowExecution(history, worker);
         }

@@ -46,6 +46,7 @@ class ReplayTest {
         assertReplays("31aa8f7f/" + name, workflowId);
         assertReplays("efefd03e/" + name, workflowId);
         assertReplays("feac3180/" + name, workflowId);
+        assertReplays("a24d72ef/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -59,11 +60,18 @@ class ReplayTest {
     void historiesOfLargeJobsReplayAndSoDoThoseOfTheLastRelease(String name, String workflowId) throws IOException {
         assertReplays(name, workflowId);
         assertReplays("feac3180/" + name, workflowId);
+        assertReplays("a24d72ef/" + name, workflowId);
     }
 
     @ParameterizedTest
     @CsvSource({
         "3738127/assemble-dataset, dataset",
+        "a24d72ef/submit, flowcut-labels-2c42e29078384acd",
+        "a24d72ef/submit-video, flowcut-labels-2c42e29078384acd/mice1-00000",
+        "a24d72ef/command-self-train, flowcut-self-training-loop-5a253622cbe38e32",
+        "a24d72ef/command-self-train-labels, flowcut-self-training-loop-5a253622cbe38e32/labels",
+        "a24d72ef/command-self-train-dataset, flowcut-self-training-loop-5a253622cbe38e32/dataset",
+        "a24d72ef/command-self-train-training, flowcut-self-training-loop-5a253622cbe38e32/training",
         "a956d5a/dataset-adopts, dataset",
         "a956d5a/video-cancelled-with-attributes, video",
         "a956d5a/video-predicted-preempted, video",
