@@ -10,7 +10,7 @@ on:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     # .ci/run installs Debian's packages, and the builds of images mount folders.
     container:
       image: debian:12
