@@ -7,7 +7,8 @@
 services:
   temporal:
     image: temporalio/temporal:1.7.0
-    command: ["server", "start-dev", "--ip", "0.0.0.0", "--db-filename", "/state/temporal.db"]
+    command: ["server", "start-dev", "--ip", "0.0.0.0", "--db-filename", "/state/temporal.db",
+              "--dynamic-config-value", "matching.useNewMatcher=true", "--dynamic-config-value", "matching.enableFairness=true"]
     user: "0"
     ports: ["127.0.0.1:7233:7233", "127.0.0.1:8233:8233"]
     volumes: ["temporal:/state"]

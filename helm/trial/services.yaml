@@ -20,7 +20,8 @@ spec:
       containers:
         - name: temporal
           image: temporalio/temporal:1.7.0
-          args: [server, start-dev, --ip, 0.0.0.0]
+          args: [server, start-dev, --ip, 0.0.0.0,
+                 --dynamic-config-value, matching.useNewMatcher=true, --dynamic-config-value, matching.enableFairness=true]
           readinessProbe:
             tcpSocket: {port: 7233}
             periodSeconds: 2

@@ -1,12 +1,15 @@
 package io.flowcut.mlflow;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
+import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,28 +28,68 @@ final class LoggedModels {
         this.connection = connection;
     }
 
-    /**
-     * Makes the model of a run, once.
-     *
-     * @param version its version in the registry
-     * @param upload puts the model's files into the folder with this URI
-     */
-    void ensure(MlflowServer.Run run, String name, Optional<String> version, Consumer<String> upload) {
-        try {
-            JsonNode model = of(run).map(id -> client.get("logged-models/" + id, Map.of()))
-                    .orElseGet(() -> create(run, name, version))
-                    .at("/model/info");
-            String id = model.path("model_id").asText();
-            if (!id.isEmpty() && !model.path("status").asText().equals(READY)) {
-                addOutput(run, id);
-                fill(id, () -> upload.accept(model.path("artifact_uri").asText()));
-            }
+    /** @param files URI of its folder */
+    record Model(String id, String files, boolean ready) {}
 
+    /** The model of a run, which is made once, with the parameters of the run. */
+    Optional<Model> ensure(MlflowServer.Run run, String name, Map<String, String> params) {
+        return ifOffered(() -> {
+                    JsonNode info = of(run).map(id -> client.get("logged-models/" + id, Map.of()))
+                            .orElseGet(() -> create(run, name, params))
+                            .at("/model/info");
+                    Model model = new Model(
+                            info.path("model_id").asText(),
+                            info.path("artifact_uri").asText(),
+                            info.path("status").asText().equals(READY));
+                    if (!model.id().isEmpty()) {
+                        addOutput(run, model.id());
+                    }
+                    return model;
+                })
+                .filter(model -> !model.id().isEmpty());
+    }
+
+    /**
+     * Gives a model its metrics, by which MLflow also knows its dataset, and its files.
+     *
+     * @param upload puts the model's files into the folder with this URI
+     * @return whether the server has taken them
+     */
+    boolean complete(
+            MlflowServer.Run run,
+            Model model,
+            ModelRegistered registered,
+            Optional<DatasetLogged> dataset,
+            Consumer<String> upload) {
+        List<Map<String, Object>> metrics = new ArrayList<>();
+        registered.tags().forEach((tag, value) -> {
+            if (tag.startsWith(ModelRegistered.METRIC)) {
+                Map<String, Object> metric = new HashMap<>(
+                        Map.of("model_id", model.id(), "step", 0, "timestamp", System.currentTimeMillis()));
+                metric.put("key", "model/" + tag.substring(ModelRegistered.METRIC.length()));
+                metric.put("value", Double.valueOf(value));
+                dataset.ifPresent(data -> metric.putAll(Map.of(
+                        "dataset_name", MlflowServer.key(data.name()), "dataset_digest", MlflowServer.digest(data))));
+                metrics.add(metric);
+            }
+        });
+        return ifOffered(() -> {
+                    client.post("runs/log-batch", Map.of("run_id", run.id(), "metrics", metrics));
+                    fill(model.id(), () -> upload.accept(model.files()));
+                    return model;
+                })
+                .isPresent();
+    }
+
+    private static <T> Optional<T> ifOffered(Supplier<T> calls) {
+        try {
+            return Optional.of(calls.get());
         } catch (RefusedException e) {
             if (e.mayPass()) {
                 throw e;
             }
             log.info("the model is not listed among those of the experiment: {}", e.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -68,11 +111,9 @@ final class LoggedModels {
         connection.patch("logged-models/" + id, Map.of("model_id", id, "status", status));
     }
 
-    private JsonNode create(MlflowServer.Run run, String name, Optional<String> version) {
+    private JsonNode create(MlflowServer.Run run, String name, Map<String, String> params) {
         // The registry allows more characters in a name.
         String allowed = name.replaceAll("[.%\"'/:]", "_");
-        ArrayNode versions = JsonNodeFactory.instance.arrayNode();
-        version.ifPresent(number -> versions.addObject().put("name", name).put("version", number));
         return client.post(
                 "logged-models",
                 Map.of(
@@ -82,8 +123,8 @@ final class LoggedModels {
                         run.id(),
                         "name",
                         allowed,
-                        "tags",
-                        MlflowServer.tagList(Map.of("mlflow.modelVersions", versions.toString()))));
+                        "params",
+                        MlflowServer.tagList(params)));
     }
 
     /** The id of the model that a run has made. */

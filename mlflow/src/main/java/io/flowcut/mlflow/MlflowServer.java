@@ -15,9 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.mlflow.api.proto.Service.CreateExperiment;
 import org.mlflow.api.proto.Service.CreateRun;
 import org.mlflow.api.proto.Service.Metric;
@@ -95,7 +99,23 @@ final class MlflowServer implements AutoCloseable {
     /** The run with this key: the one made before, or a new one. Making it twice gives the same run. */
     Run ensureRun(String runKey, RunStarted started) {
         String experiment = ensureExperiment(started.experiment());
-        return findRun(experiment, runKey).orElseGet(() -> createRun(experiment, runKey, started));
+        while (true) {
+            Run run = findRun(experiment, runKey).orElseGet(() -> createRun(experiment, runKey, started));
+            if (!run.created()
+                    || searchAll(experiment, runKey)
+                            .allMatch(found -> found.getRunId().equals(run.id()))) {
+                return run;
+            }
+            // A command and a worker have made it at the same moment. Both may give way, so each waits for another
+            // time.
+            client.deleteRun(run.id());
+            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(TimeUnit.SECONDS.toNanos(1)));
+        }
+    }
+
+    /** The run with this key in the experiment of this name. */
+    Optional<Run> find(String experiment, String runKey) {
+        return readableExperiment(experiment).flatMap(id -> findRun(id, runKey));
     }
 
     /**
@@ -132,8 +152,11 @@ final class MlflowServer implements AutoCloseable {
     }
 
     private Optional<RunInfo> search(String experiment, String runKey) {
-        return client.searchRuns(List.of(experiment), filter(runKey), ViewType.ACTIVE_ONLY, 1).getItems().stream()
-                .findFirst()
+        return searchAll(experiment, runKey).findFirst();
+    }
+
+    private Stream<RunInfo> searchAll(String experiment, String runKey) {
+        return client.searchRuns(List.of(experiment), filter(runKey), ViewType.ACTIVE_ONLY, 2).getItems().stream()
                 .map(run -> run.getInfo());
     }
 
@@ -330,10 +353,9 @@ final class MlflowServer implements AutoCloseable {
 
     /** Records a dataset among the inputs of a run; recording the same one twice leaves one. */
     void logDataset(String run, TrackingEvent.DatasetLogged dataset) {
-        String digest = dataset.digest();
         Map<String, String> described = Map.of(
                 "name", key(dataset.name()),
-                "digest", digest.substring(0, Math.min(digest.length(), DATASET_DIGEST_LENGTH)),
+                "digest", digest(dataset),
                 "source_type", dataset.source().startsWith("s3:") ? "s3" : "local",
                 "source", ServerConnection.json(Map.of("uri", dataset.source())),
                 "schema", "{\"mlflow_colspec\": " + dataset.columns() + "}",
@@ -343,12 +365,16 @@ final class MlflowServer implements AutoCloseable {
         client.post("runs/log-inputs", Map.of("run_id", run, "datasets", List.of(input)));
     }
 
+    static String digest(TrackingEvent.DatasetLogged dataset) {
+        return dataset.digest().substring(0, Math.min(dataset.digest().length(), DATASET_DIGEST_LENGTH));
+    }
+
     LoggedModels loggedModels() {
         return new LoggedModels(client, connection);
     }
 
     ModelRegistry registry() {
-        return new ModelRegistry(client);
+        return new ModelRegistry(client, connection);
     }
 
     /** Downloads the files of a version that lie behind the server. */

@@ -32,7 +32,10 @@ final class ModelRegistry {
 
     private final RoutedClient client;
 
-    ModelRegistry(RoutedClient client) {
+    private final ServerConnection connection;
+
+    ModelRegistry(RoutedClient client, ServerConnection connection) {
+        this.connection = connection;
         this.client = client;
     }
 
@@ -107,13 +110,12 @@ final class ModelRegistry {
     }
 
     /**
-     * @param version empty where the registry does not allow the model's name
-     * @param note what a user would not expect, and what to use instead
+     * Makes a version, once for each run, and makes it the champion where it is the better one.
+     *
+     * @param logged the id of the logged model, where the server has such
+     * @return what a user would not expect, and what to use instead
      */
-    record Registered(Optional<String> version, Optional<String> note) {}
-
-    /** Makes a version, once for each run, and makes it the champion where it is the better one. */
-    Registered register(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
         try {
             ensureModel(model.name());
         } catch (RefusedException e) {
@@ -124,10 +126,32 @@ final class ModelRegistry {
             String note = notRegistered(run, model)
                     + "; the same training with another name registers it without training again (" + e.getMessage()
                     + ")";
-            return new Registered(Optional.empty(), Optional.of(note));
+            return Optional.of(note);
         }
-        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model));
-        return new Registered(Optional.of(version), chooseChampionIfAllowed(model, version));
+        String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model, logged));
+        nameInDescription(model, version);
+        return chooseChampionIfAllowed(model, version);
+    }
+
+    /** The number is known only when the version exists. A user may have the right to add versions, and none to edit them. */
+    private void nameInDescription(TrackingEvent.ModelRegistered model, String version) {
+        String description = model.description().replace(uri(model, "VERSION"), uri(model, version));
+        try {
+            // A person may have edited it since an earlier push.
+            if (!description.equals(model.description())
+                    && client.getModelVersion(model.name(), version)
+                            .getDescription()
+                            .equals(model.description())) {
+                connection.patch(
+                        "model-versions/update",
+                        Map.of("name", model.name(), "version", version, "description", description));
+            }
+        } catch (RefusedException e) {
+            if (e.mayPass()) {
+                throw e;
+            }
+            log.info("the description of {} lacks its number: {}", uri(model, version), e.getMessage());
+        }
     }
 
     private Optional<String> chooseChampionIfAllowed(TrackingEvent.ModelRegistered model, String version) {
@@ -168,25 +192,28 @@ final class ModelRegistry {
                 .findFirst();
     }
 
-    /** Whether a version, under any name, consists of the files in a run's folder of the model. */
+    /** Whether a version, under any name, consists of the files in a run's folder of the model, or of their copy in its logged model. */
     boolean hasVersion(MlflowServer.Run run) {
         // Without a registry, or without access to it, the run's files are still to be sent.
         return RefusedException.unless(e -> !e.mayPass(), () -> versionsOf(run.id())).stream()
                 .flatMap(List::stream)
-                .anyMatch(version -> version.getSource().matches(".*/" + TrackingEvent.ModelRegistered.FOLDER + "/?"));
+                .anyMatch(version -> version.getSource()
+                        .matches(ModelVersion.SCHEME + "[^/]+|.*/" + TrackingEvent.ModelRegistered.FOLDER + "/?"));
     }
 
-    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model) {
+    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
         Map<String, String> tags = new HashMap<>(model.tags());
         tags.put(FIGURE_TAG, model.figure());
         tags.put(JUDGED_ON_TAG, model.judgedOn());
         model.value().ifPresent(value -> tags.put(VALUE_TAG, Double.toString(value)));
-        Map<String, ?> request = Map.of(
+        Map<String, Object> request = new HashMap<>(Map.of(
                 "name", model.name(),
-                "source", run.artifacts() + "/" + model.artifactPath(),
+                "source",
+                        logged.map(id -> ModelVersion.SCHEME + id).orElse(run.artifacts() + "/" + model.artifactPath()),
                 "run_id", run.id(),
                 "description", model.description(),
-                "tags", MlflowServer.tagList(tags));
+                "tags", MlflowServer.tagList(tags)));
+        logged.ifPresent(id -> request.put("model_id", id));
         return client.post("model-versions/create", request)
                 .at("/model_version/version")
                 .asText();

@@ -8,6 +8,7 @@ import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,13 +16,16 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Durable queue of tracking events in a local folder: one file of JSON lines a run, and beside it the number of bytes
  * that the server has. A line counts from its newline on, so a half-written one (a killed process) is cut off by the
- * next append and never sent. One process at a time writes a run; reading and writing in one process is safe.
+ * next append and never sent. Several processes may append to a run.
  */
 public final class Outbox {
     private static final String EVENTS = ".jsonl";
@@ -50,14 +54,20 @@ public final class Outbox {
         Path file = file(runKey, EVENTS);
         try {
             Files.createDirectories(folder);
-            try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
-                out.setLength(wholeLines(out));
-                out.seek(out.length());
-                out.write((json.writeValueAsString(event) + "\n").getBytes(StandardCharsets.UTF_8));
-                out.getFD().sync();
-            }
+            appendLine(file, json.writeValueAsString(event));
         } catch (IOException e) {
             throw new TrackingException(file + ": cannot write the tracking outbox: " + e.getMessage(), e);
+        }
+    }
+
+    /** A file's lock keeps only other processes out, so threads take turns by the class. */
+    private static synchronized void appendLine(Path file, String line) throws IOException {
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw");
+                FileLock ignored = out.getChannel().lock()) {
+            out.setLength(wholeLines(out));
+            out.seek(out.length());
+            out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            out.getFD().sync();
         }
     }
 
@@ -89,12 +99,17 @@ public final class Outbox {
 
     /** The start of a run. A training that is done again repeats it, possibly for another experiment, so the last one counts. */
     public RunStarted started(String runKey) {
+        return last(runKey, RunStarted.class)
+                .orElseThrow(() -> new TrackingException("outbox run " + runKey + " has no start"));
+    }
+
+    /** The last event of a kind in a run, sent or not. */
+    public <E extends TrackingEvent> Optional<E> last(String runKey, Class<E> kind) {
         return all(runKey).stream()
                 .map(Entry::event)
-                .filter(RunStarted.class::isInstance)
-                .map(RunStarted.class::cast)
-                .reduce((earlier, later) -> later)
-                .orElseThrow(() -> new TrackingException("outbox run " + runKey + " has no start"));
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .reduce((earlier, later) -> later);
     }
 
     /** Whether a run has an end after its last start. */
@@ -102,7 +117,8 @@ public final class Outbox {
         return end(runKey).isPresent();
     }
 
-    private Optional<RunEnded> end(String runKey) {
+    /** The end of a run after its last start. */
+    public Optional<RunEnded> end(String runKey) {
         Optional<RunEnded> end = Optional.empty();
         for (Entry entry : all(runKey)) {
             if (entry.event() instanceof RunEnded ended) {
@@ -114,26 +130,32 @@ public final class Outbox {
         return end;
     }
 
-    /** Whether a later training has written its own files over those that this run names. */
+    /** Whether a later job has written its own files over those that this run names. */
     boolean isOverwritten(String runKey) {
-        return trainedAt(runKey)
-                .filter(time -> runs().stream()
-                        .flatMap(other -> trainedAt(other).stream())
-                        .anyMatch(later -> later > time))
-                .isPresent();
+        Set<String> own = artifacts(runKey).map(ArtifactLogged::artifactPath).collect(Collectors.toSet());
+        long ended = end(runKey).map(RunEnded::endMillis).orElse(Long.MAX_VALUE);
+        return runs().stream()
+                .filter(other ->
+                        end(other).filter(later -> later.endMillis() > ended).isPresent())
+                .flatMap(this::artifacts)
+                .anyMatch(artifact -> own.contains(artifact.artifactPath()));
     }
 
-    /** When a run wrote the model of the output folder; empty when it wrote none. */
-    private Optional<Long> trainedAt(String runKey) {
-        boolean trained = all(runKey).stream()
-                .anyMatch(entry -> entry.event() instanceof ArtifactLogged artifact && artifact.isOfModel());
-        return trained ? end(runKey).map(RunEnded::endMillis) : Optional.empty();
+    boolean hasModel(String runKey) {
+        return artifacts(runKey).anyMatch(ArtifactLogged::isOfModel);
+    }
+
+    private Stream<ArtifactLogged> artifacts(String runKey) {
+        return all(runKey).stream()
+                .map(Entry::event)
+                .filter(ArtifactLogged.class::isInstance)
+                .map(ArtifactLogged.class::cast);
     }
 
     /** Records that the server has everything up to {@code end}. */
     synchronized void markSent(String runKey, long end) {
         Path file = file(runKey, SENT);
-        Path temporary = file(runKey, SENT + ".tmp");
+        Path temporary = file(runKey, SENT + "." + UUID.randomUUID() + ".tmp");
         try {
             Files.writeString(temporary, Long.toString(end));
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -96,8 +96,8 @@ final class Push {
         List<TrackingEvent> pending =
                 outbox.pending(runKey).stream().map(Outbox.Entry::event).toList();
         if (pending.stream().anyMatch(ofFiles) && outbox.isOverwritten(runKey)) {
-            leftOut.add("the files and the model of an earlier run (" + started.name()
-                    + ") are left out, since a later training into the same folder has replaced them");
+            leftOut.add((outbox.hasModel(runKey) ? "the files and the model" : "the files") + " of an earlier run ("
+                    + started.name() + ") are left out, since a later job into the same folder has replaced them");
             return ofFiles;
         }
         Predicate<TrackingEvent> ofModel = event -> event instanceof ArtifactLogged artifact && artifact.isOfModel();
@@ -192,16 +192,29 @@ final class Push {
         } else if (event instanceof DatasetLogged dataset) {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
-            ModelRegistry.Registered registered = server.registry().register(run, model);
-            registered.note().ifPresent(leftOut::add);
-            server.loggedModels()
-                    .ensure(run, model.name(), registered.version(), folder -> uploadModel(runKey, folder));
+            register(runKey, run, started, model);
         } else if (event instanceof RunsLinked linked) {
             server.link(run, started, linked);
-        } else if (event instanceof RunEnded ended) {
+        } else if (event instanceof RunEnded ended && outbox.hasEnded(runKey)) {
             server.endRun(run.id(), ended.status(), ended.endMillis());
         }
-        // RunStarted: ensureRun has done it.
+        // ensureRun has sent a start. An end is left out where the run has resumed since.
+    }
+
+    /** The logged model comes first, since a version consists of its files. Where the server has none, it consists of the run's. */
+    private void register(String runKey, MlflowServer.Run run, RunStarted started, ModelRegistered model) {
+        LoggedModels models = server.loggedModels();
+        Optional<LoggedModels.Model> logged = models.ensure(run, model.name(), started.params())
+                .filter(one -> one.ready()
+                        || models.complete(
+                                run,
+                                one,
+                                model,
+                                outbox.last(runKey, DatasetLogged.class),
+                                folder -> uploadModel(runKey, folder)));
+        server.registry()
+                .register(run, model, logged.map(LoggedModels.Model::id))
+                .ifPresent(leftOut::add);
     }
 
     /** A logged model has a folder of its own, beside those of the runs. */

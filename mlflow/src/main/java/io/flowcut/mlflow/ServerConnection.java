@@ -274,10 +274,22 @@ final class ServerConnection implements AutoCloseable {
 
     private RefusedException refused(String what, int status, String answer) {
         JsonNode error = parse(answer);
-        String message = error.path("message").asText().lines().findFirst().orElse("");
+        String message = error.path("message").asText().lines().findFirst().orElseGet(() -> plainReason(answer));
         String refusal = name() + ": refused " + what + " with status " + status + (message.isEmpty() ? "" : ": ");
         return new RefusedException(
                 refusal + message, status, error.path("error_code").asText());
+    }
+
+    /** MLflow's middleware and some proxies answer with a line of text. A page of HTML says nothing in its first line. */
+    private static String plainReason(String answer) {
+        String line = answer.strip()
+                .lines()
+                .findFirst()
+                .filter(text -> text.matches("\\p{L}\\P{Cc}{0,200}"))
+                .orElse("");
+        return line.startsWith("Invalid Host header")
+                ? line + "; add this host and port to the server's --allowed-hosts"
+                : line;
     }
 
     String silent() {

@@ -1,10 +1,13 @@
 package io.flowcut.mlflow;
 
+import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.mlflow.api.proto.Service.RunStatus;
 import org.mlflow.tracking.MlflowClientException;
 
 /**
@@ -14,6 +17,8 @@ import org.mlflow.tracking.MlflowClientException;
 public final class Tracking {
     /** Variable with the address of the tracking server. */
     public static final String URI_VARIABLE = "MLFLOW_TRACKING_URI";
+
+    public static final String DEFAULT_EXPERIMENT = "flowcut";
 
     /** How long a check before a job waits for the server. */
     private static final String CHECK_SECONDS = "5";
@@ -32,7 +37,7 @@ public final class Tracking {
 
     /** Name of the experiment that runs belong to. */
     public String experiment() {
-        return environment.getOrDefault("MLFLOW_EXPERIMENT_NAME", "flowcut");
+        return environment.getOrDefault("MLFLOW_EXPERIMENT_NAME", DEFAULT_EXPERIMENT);
     }
 
     /** The key of a run whose work may be done more than once, each time as a run of its own. */
@@ -57,9 +62,33 @@ public final class Tracking {
      * @throws TrackingException when the server refuses, or does not answer within a few seconds
      */
     public Optional<String> artifactTrouble() {
-        Map<String, String> impatient = new HashMap<>(environment);
-        impatient.put(ServerConnection.TIMEOUT_VARIABLE, CHECK_SECONDS);
-        return ask(impatient, server -> server.artifactTrouble(experiment()));
+        return ask(impatient().environment, server -> server.artifactTrouble(experiment()));
+    }
+
+    /** The same for a caller that a job waits for. It gives the server only a few seconds. */
+    public Tracking impatient() {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put(ServerConnection.TIMEOUT_VARIABLE, CHECK_SECONDS);
+        return new Tracking(variables, uploader);
+    }
+
+    /**
+     * Gives a running run values that the next ones replace, and which therefore need no outbox. A run that has ended stays as it is.
+     *
+     * @return its page; empty where the server does not have the run
+     * @throws TrackingException when the server refuses, or does not answer
+     */
+    public Optional<String> update(
+            String experiment, String runKey, Map<String, String> tags, List<MetricPoint> points) {
+        return ask(
+                environment,
+                server -> server.find(experiment, runKey).map(run -> {
+                    if (run.status() == RunStatus.RUNNING) {
+                        server.setTags(run.id(), tags);
+                        server.logMetrics(run.id(), points);
+                    }
+                    return server.page(run);
+                }));
     }
 
     /**

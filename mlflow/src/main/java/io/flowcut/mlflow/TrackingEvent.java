@@ -2,6 +2,7 @@ package io.flowcut.mlflow;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,18 @@ public sealed interface TrackingEvent {
                 Map<String, String> params,
                 Map<String, String> tags) {
             this(experiment, name, startMillis, params, tags, Optional.empty());
+        }
+
+        /** The same with further tags, or other values for some. */
+        public RunStarted with(Map<String, String> changed) {
+            Map<String, String> all = new HashMap<>(tags);
+            all.putAll(changed);
+            return new RunStarted(experiment, name, startMillis, params, all, parent);
+        }
+
+        /** The same for another experiment, or from an earlier time. */
+        public RunStarted in(String otherExperiment, long otherStart) {
+            return new RunStarted(otherExperiment, name, otherStart, params, tags, parent);
         }
     }
 
@@ -98,7 +111,7 @@ public sealed interface TrackingEvent {
      *
      * @param name name of the registered model; made when it is not there
      * @param artifactPath folder in the run's artifacts that holds the model, MLmodel included
-     * @param description what the version is, in Markdown
+     * @param description what the version is, in Markdown; {@code models:/NAME/VERSION} gets the number
      * @param figure name of the figure that versions are compared by; higher is better
      * @param value its value; empty when the model was not judged
      * @param judgedOn digest of the data that it was judged on
@@ -117,6 +130,9 @@ public sealed interface TrackingEvent {
 
         /** A version with this tag, which has the reason, never becomes the champion. */
         public static final String FAILED_CHECK = "flowcut.failedCheck";
+
+        /** What the tags begin with that hold the model's metrics. They are no field of their own, which older workers could not read. */
+        public static final String METRIC = "flowcut.metric.";
 
         public ModelRegistered {
             tags = Map.copyOf(tags);

@@ -10,6 +10,7 @@ import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
+import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.RunsLinked;
@@ -166,8 +167,8 @@ class MlflowServerTest {
                         server.ensureRun("model-" + i, new RunStarted("models", "r" + i, 1, Map.of(), Map.of()));
                 server.logArtifact(run, file, "model/MLmodel", () -> {});
                 // Twice, as after a kill.
-                server.registry().register(run, model(figures.get(i), judgedOn.get(i)));
-                server.registry().register(run, model(figures.get(i), judgedOn.get(i)));
+                server.registry().register(run, model(figures.get(i), judgedOn.get(i)), Optional.empty());
+                server.registry().register(run, model(figures.get(i), judgedOn.get(i)), Optional.empty());
                 assertThat(champion()).isEqualTo(champions.get(i));
             }
         }
@@ -184,19 +185,39 @@ class MlflowServerTest {
         try (MlflowServer server = new MlflowServer(mlflow.uri(), Map.of(), new NoUploader())) {
             MlflowServer.Run run = server.ensureRun("logged", new RunStarted("logged", "r", 1, Map.of(), Map.of()));
             LoggedModels models = server.loggedModels();
-            assertThatThrownBy(() -> models.ensure(run, "cells", Optional.of("7"), uri -> {
+            LoggedModels.Model logged =
+                    models.ensure(run, "cells", Map.of("training.steps", "7")).orElseThrow();
+            ModelRegistered registered = new ModelRegistered(
+                    "cells",
+                    "model",
+                    "Use models:/cells/VERSION.",
+                    "AP50",
+                    Optional.empty(),
+                    "",
+                    Map.of(ModelRegistered.METRIC + "score", "0.75"));
+
+            Optional<DatasetLogged> dataset =
+                    Optional.of(new DatasetLogged("dishes", "abc", "/d", "[]", "{}", "training"));
+            assertThatThrownBy(() -> models.complete(run, logged, registered, dataset, uri -> {
                         throw new TrackingException("no room");
                     }))
                     .hasMessage("no room");
             String path = "/api/2.0/mlflow/logged-models/" + models.of(run).orElseThrow();
             assertThat(mlflow.get(path).at("/model/info/status").asText()).endsWith("FAILED");
 
-            models.ensure(run, "cells", Optional.of("7"), uri -> {});
+            models.complete(run, logged, registered, dataset, uri -> {});
+            server.registry().register(run, registered, Optional.of(logged.id()));
 
             JsonNode model = mlflow.get(path).at("/model/info");
             assertThat(model.path("status").asText()).endsWith("READY");
             assertThat(model.path("tags").findValuesAsText("value"))
-                    .contains("[{\"name\":\"cells\",\"version\":\"7\"}]");
+                    .contains("[{\"name\": \"cells\", \"version\": 1}]");
+            assertThat(mlflow.get(path).at("/model/data").toString())
+                    .contains("model/score", "0.75", "dishes", "training.steps");
+            JsonNode version = mlflow.get("/api/2.0/mlflow/model-versions/get?name=cells&version=1")
+                    .path("model_version");
+            assertThat(version.path("description").asText()).isEqualTo("Use models:/cells/1.");
+            assertThat(version.path("source").asText()).isEqualTo("models:/" + logged.id());
         }
     }
 
@@ -360,7 +381,9 @@ class MlflowServerTest {
         ModelVersion champion = tracking.findModel("models:/my model@champion");
         assertThat(champion).isEqualTo(tracking.findModel("models:/my model/1"));
         assertThat(champion.run()).contains(new LinkedRun("train", "registry", "train-1"));
-        assertThat(tracking.findModel("models:/my model/2").files()).isEqualTo(champion.files());
+        assertThat(tracking.findModel("models:/my model/2").files())
+                .startsWith("mlflow-artifacts:")
+                .endsWith(run + "/artifacts/model");
         Path copy = folder.resolve("copy");
         tracking.download(champion, copy);
         assertThat(copy.toFile().list()).containsExactlyInAnyOrder("MLmodel", "data");
@@ -439,5 +462,14 @@ class MlflowServerTest {
                         mlflow.uri() + "/#/experiments/"
                                 + info.get("experiment_id").asText() + "/runs/"
                                 + info.get("run_id").asText() + "?workflowType=machine_learning"));
+    }
+
+    @Test
+    void aRefusedHostNameIsToldWithItsRemedy() throws Exception {
+        try (RealMlflow strict = RealMlflow.start(folder, Map.of(), "--allowed-hosts=mlflow.example")) {
+            assertThatThrownBy(
+                            () -> new Tracking(Map.of(Tracking.URI_VARIABLE, strict.uri()), new NoUploader()).probe())
+                    .hasMessageContainingAll("403", "Invalid Host header", "--allowed-hosts");
+        }
     }
 }

@@ -321,7 +321,8 @@ class PushTest {
             FakeMlflow.answer(exchange, ++calls[0] <= refusals ? 429 : 200, "{}");
         });
         assertThat(push().trouble()).isEmpty();
-        assertThat(calls[0]).isEqualTo(refusals + 1);
+        // One search finds no run, and another one no twin of the new run.
+        assertThat(calls[0]).isEqualTo(refusals + 2);
         assertThat(Thread.interrupted()).isFalse();
     }
 

@@ -52,7 +52,7 @@ public final class Markdown {
     }
 
     /** Such as {@code 40 s}, {@code 12 min} or {@code 3 h 5 min}. */
-    static String duration(double seconds) {
+    public static String duration(double seconds) {
         long minutes = Math.round(seconds / 60);
         if (seconds < 90) {
             return Math.round(seconds) + " s";

@@ -15,18 +15,29 @@ public final class Memos {
     /** The same of the models that its settings name by their places. It stands apart, since earlier releases compare {@link #INPUTS}. */
     public static final String MODELS = "models";
 
+    /** The same of the inputs of a self-training, which earlier releases left out of {@link #INPUTS}. */
+    public static final String SOURCES = "sources";
+
+    /** How often a job has begun again, because stored objects were lost. */
+    static final String RESTARTS = "restarts";
+
     /** Why a workflow waits for a newer worker; empty or missing while it does not. */
     public static final String WAITING = "waiting";
 
     private Memos() {}
 
-    /** Continues this workflow as new, and hands {@link #INPUTS} and {@link #MODELS} on; the service drops all memos otherwise. */
-    public static void continueAsNew(Object request) {
+    /** Continues this workflow as new, and hands on what holds for the whole job; the service drops all memos otherwise. */
+    public static void continueAsNew(Object... arguments) {
+        continueWith(Map.of(), arguments);
+    }
+
+    static void continueWith(Map<String, String> changed, Object... arguments) {
         ContinueAsNewOptions.Builder options = ContinueAsNewOptions.newBuilder();
         Map<String, Object> memos = new TreeMap<>();
-        for (String name : List.of(INPUTS, MODELS)) {
+        for (String name : List.of(INPUTS, MODELS, SOURCES, RESTARTS)) {
             Optional.ofNullable(Workflow.getMemo(name, String.class)).ifPresent(state -> memos.put(name, state));
         }
-        Workflow.continueAsNew((memos.isEmpty() ? options : options.setMemo(memos)).build(), request);
+        memos.putAll(changed);
+        Workflow.continueAsNew((memos.isEmpty() ? options : options.setMemo(memos)).build(), arguments);
     }
 }

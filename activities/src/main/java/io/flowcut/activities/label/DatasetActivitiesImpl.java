@@ -12,6 +12,7 @@ import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
@@ -59,15 +60,16 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 if (request.config().dataset().packed()) {
-                    // A loss that shows now makes the workflow label this video again. In the assembly it would fail
-                    // the job.
+                    // A loss that shows now makes the workflow label this video again. In the assembly, the whole
+                    // job would begin again.
                     store.verify(request.video().tracks());
                     return StepStats.timed("export", time.seconds());
                 }
                 MatchingConfig matching = request.config().matching();
                 VideoResult video =
                         CheckedTracks.applyQuickly(outputs, request.output(), request.video(), matching, store);
-                new MaskExport(store, names).process(video, new OutputFolder(outputs, request.output()), progress);
+                new MaskExport(store, names)
+                        .process(video, new OutputFolder(outputs, StagingFolder.ofMasks(request.output())), progress);
                 return StepStats.timed("export", time.seconds());
             }
         });
@@ -89,7 +91,7 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
                 if (request.config().dataset().packed()) {
                     packed.removeEarlierLabels();
                 } else {
-                    completeMasks(request, result, output, checked, progress);
+                    completeMasks(request, result, checked, progress);
                     packed.remove();
                 }
                 return result.after(StepStats.timed("assemble", time.seconds()));
@@ -102,12 +104,14 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
      * tracks corrected. A job that writes straight to its folder also finds those of the run before.
      */
     private void completeMasks(
-            AssembleRequest request,
-            DatasetResult result,
-            OutputFolder output,
-            CheckedTracks checked,
-            StepProgress progress) {
-        Location folder = Location.of(request.output());
+            AssembleRequest request, DatasetResult result, CheckedTracks checked, StepProgress progress) {
+        String uri = StagingFolder.ofMasks(request.output());
+        if (!uri.equals(request.output())) {
+            // What older workers have staged would be published in place of all masks.
+            outputs.deleteAll(Location.of(request.output()).resolve(OutputNames.MASKS));
+        }
+        Location folder = Location.of(uri);
+        OutputFolder output = new OutputFolder(outputs, uri);
         MaskExport export = new MaskExport(store, names);
         WrittenMasks written = new WrittenMasks(outputs, folder, progress);
         Set<String> others = new HashSet<>(written.videos());

@@ -54,7 +54,7 @@ public record RunManifest(String output, String name, String finished, String di
         return id(output);
     }
 
-    private static String id(String output) {
+    static String id(String output) {
         return Sha256.of(output.replaceAll("/+$", "")).substring(0, 32);
     }
 

@@ -4,7 +4,6 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.EmbeddedService;
@@ -113,7 +112,7 @@ final class AblateCommand extends BaseCommand {
             LabelJob job = new LabelJob(inputs, "ablate-" + name);
             FlowCutConfig variant = config.load(environment(), assignments);
             LabelJob.Labelled labelled = run(job, variant, folder.toString(), EmbeddedService::new, output);
-            reporter(output).track(labelled, StorageConfig.DEFAULT);
+            reporter(output).printPage(labelled);
             Row row = row(name, folder.resolve(OutputNames.MASKS), masks, labelled.summary());
             if (!output.quiet) {
                 print(row, rows.isEmpty());

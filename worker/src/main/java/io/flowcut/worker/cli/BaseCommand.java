@@ -11,6 +11,7 @@ import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
+import io.temporal.common.Priority;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ abstract class BaseCommand implements Callable<Integer> {
     }
 
     final RunTracking tracking() {
-        return program().sharedTracking();
+        return new RunTracking(environment());
     }
 
     /** Ends a command whose job a signal has stopped. */
@@ -74,9 +75,21 @@ abstract class BaseCommand implements Callable<Integer> {
             String out,
             Supplier<TemporalService> services,
             OutputOptions output) {
+        return run(job, config, out, services, Optional.empty(), output);
+    }
+
+    /** The same with a priority. */
+    final <T> T run(
+            Job.Kind<T> job,
+            FlowCutConfig config,
+            String out,
+            Supplier<TemporalService> services,
+            Optional<Priority> order,
+            OutputOptions output) {
         StopSignal stop = Signals.install(terminal(), Signals.DRAINING);
-        ProgressDisplay display = new ProgressDisplay(program(), tracking(), output.quiet);
-        Optional<T> result = new Job(services, program().pipeline, display, stop).run(job, config, out);
+        ProgressDisplay display = new ProgressDisplay(program(), output.quiet);
+        Optional<T> result =
+                new Job(services, tracking(), display).run(job, config, out, order, program().pipeline, stop);
         if (result.isEmpty() && output.json) {
             terminal()
                     .json(Map.of("state", "stopped", "exitCode", stop.exitCode().orElseThrow()));
@@ -108,7 +121,7 @@ abstract class BaseCommand implements Callable<Integer> {
     }
 
     final LabelReporter reporter(OutputOptions output) {
-        return new LabelReporter(terminal(), tracking(), output);
+        return new LabelReporter(terminal(), output);
     }
 
     /** Tells MLflow of an evaluation. What goes wrong is said, and does not fail the command. */

@@ -1,6 +1,5 @@
 package io.flowcut.worker.cli;
 
-import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -9,10 +8,7 @@ import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.assembly.AssemblyResult;
-import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,7 +77,7 @@ final class DatasetCommand extends BaseCommand {
 
         @Override
         void execute() throws InterruptedException {
-            Instant started = Instant.now();
+
             FlowCutConfig settings = config.load(environment(), confirm ? List.of("assembly.confirm=true") : List.of());
             for (String source : labels) {
                 if (LabelRun.mayBeIn(source)) {
@@ -92,40 +88,7 @@ final class DatasetCommand extends BaseCommand {
             String dataset = name == null ? new JobOutput(folder).name() : name;
             Job.Kind<AssemblyResult> job = Submissions.assembly(labels, dataset);
             AssemblyResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
-            output.report(terminal(), json(result), () -> print(folder, result));
-            tracking().record(folder, dataset, result, settings, started).ifPresent(this::note);
-        }
-
-        private void print(Location folder, AssemblyResult result) {
-            result.read().forEach(this::println);
-            line("train", result.train());
-            line("val", result.val());
-            Dropped dropped = result.dropped();
-            println("left out: " + dropped.objects().text());
-            printf(
-                    "unused segments: %d too far apart, %d without objects, %d that would lack an object,"
-                            + " %d duplicates, %d surplus%n",
-                    dropped.gap(), dropped.empty(), dropped.partial(), dropped.duplicates(), dropped.surplus());
-            terminal().warn(result.warnings());
-            println("digest: " + result.digest());
-            println("card: " + folder.resolve("README.md"));
-        }
-
-        private static Map<String, Object> json(AssemblyResult result) {
-            return ImmutableMap.of(
-                    "state", "done",
-                    "digest", result.digest(),
-                    "train", result.train(),
-                    "val", result.val(),
-                    "dropped", result.dropped(),
-                    "read", result.read(),
-                    "warnings", result.warnings());
-        }
-
-        private void line(String side, AssemblyResult.Split split) {
-            printf(
-                    "%s: %d videos, %d segments, %d instances, mean score %.3f%n",
-                    side, split.videos(), split.segments(), split.instances(), split.meanScore());
+            new DatasetReporter(terminal(), output).report(folder, result);
         }
     }
 }

@@ -12,7 +12,6 @@ import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.report.HtmlReport;
@@ -103,7 +102,7 @@ final class DemoCommand extends BaseCommand {
             reporter(output).print(summary, finished.report());
             EvaluateCommand.printObjects(terminal(), score);
         });
-        reporter(output).track(finished, StorageConfig.DEFAULT);
+        reporter(output).printPage(finished);
         return ExitCode.of(summary.state());
     }
 

@@ -19,6 +19,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.ExportSource;
 import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
@@ -209,6 +210,7 @@ final class ExportCommand extends BaseCommand {
             note(
                     "this export has the segments of one side, and no doubtful masks; to train on the dataset, export yolo, ytvis-frames, or coco to a folder");
         }
+        new JobOutput(source).requirePublished(files);
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
         ExportSource opened = ExportSource.open(files, source, split.name(), work);
         DatasetPart dataset = opened.dataset();

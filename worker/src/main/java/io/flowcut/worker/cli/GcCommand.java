@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.KeptInputs;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.Job;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "Free disk space: remove results that no run needs any more.",
             "",
             "Cleans the artifact store. It keeps what the last run into each output folder was made from, and"
-                    + " whatever is younger than --older-than, because a running job may need it. A later run computes again"
+                    + " whatever is younger than --older-than, because a running job may need it. A job computes again"
                     + " what it misses."
         },
         footer = {
@@ -43,7 +44,7 @@ final class GcCommand extends BaseCommand {
             names = "--older-than",
             paramLabel = "DAYS",
             description =
-                    "Keep what was written within this many days; default: ${DEFAULT-VALUE}. Choose more than any running job has taken.")
+                    "Keep what was written within this many days; default: ${DEFAULT-VALUE}. A job that has run for longer may have to repeat steps.")
     private double days = 7;
 
     @Option(
@@ -79,11 +80,20 @@ final class GcCommand extends BaseCommand {
     private void collect(Garbage garbage) {
         List<byte[]> kept = new ArrayList<>();
         List<String> unknown = new ArrayList<>(forgotten);
+        List<String> runs = new ArrayList<>();
         garbage.manifests().forEach((key, manifest) -> {
             Optional<String> output = RunManifest.read(key, manifest).map(RunManifest::output);
-            boolean forget = output.isPresent() && unknown.removeIf(given -> isSame(given, output.get()));
-            if (!forget) {
+            List<String> named = forgotten.stream()
+                    .filter(given -> output.map(uri -> isSame(given, uri))
+                            .orElseGet(() ->
+                                    key.equals(KeptInputs.id(Location.of(given).uri()))))
+                    .toList();
+            unknown.removeAll(named);
+            if (named.isEmpty()) {
                 kept.add(manifest);
+                if (!KeptInputs.isId(key)) {
+                    runs.add(key);
+                }
             } else if (!dryRun) {
                 garbage.forget(key);
             }
@@ -94,12 +104,12 @@ final class GcCommand extends BaseCommand {
         Garbage.Collected removed = garbage.collect(kept, Duration.ofSeconds(Math.round(days * 86_400)), dryRun);
         if (json) {
             record Result(boolean dryRun, int runs, int keys, int objects, long bytes) {}
-            terminal().json(new Result(dryRun, kept.size(), removed.keys(), removed.objects(), removed.bytes()));
+            terminal().json(new Result(dryRun, runs.size(), removed.keys(), removed.objects(), removed.bytes()));
         } else {
             String action = dryRun ? "would remove" : "removed";
             printf(
                     "%s %d objects (%.1f MB) and %d keys; %d runs are kept%n",
-                    action, removed.objects(), removed.bytes() / 1e6, removed.keys(), kept.size());
+                    action, removed.objects(), removed.bytes() / 1e6, removed.keys(), runs.size());
         }
     }
 

@@ -88,7 +88,7 @@ class LabelCommand extends BaseCommand {
                     !preview,
                     "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
             loaded.training().checkSizes();
-            LearningJob learning = new LearningJob(job.inputs(), job.name(), out);
+            LearningJob learning = new LearningJob(job.inputs(), job.name(), out, /* replace= */ true);
             LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);
             videos.keepArena(Location.of(out), loaded.storage(), this::note);
             return reporter(output).report(learned);
@@ -106,6 +106,6 @@ class LabelCommand extends BaseCommand {
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
-        return reporter(output).report(labelled, loaded.storage());
+        return reporter(output).report(labelled);
     }
 }

@@ -5,8 +5,6 @@ import static java.util.function.Predicate.not;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.worker.config.StorageConfig;
-import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
@@ -19,26 +17,23 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Tells MLflow of finished labelling runs, and says what came out of them. */
-record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions output) {
-    /** Tells MLflow. What goes wrong is said, and does not fail the run. */
-    void track(LabelJob.Labelled labelled, StorageConfig storage) {
-        tracking.record(labelled.folder(), storage, labelled.summary()).ifPresent(terminal::note);
-        tracking.page()
+/** Says what came out of finished labelling runs. */
+record LabelReporter(Terminal terminal, OutputOptions output) {
+    void printPage(LabelJob.Labelled labelled) {
+        labelled.page()
                 .filter(page -> !output.quiet && !output.json)
                 .ifPresent(page -> terminal.printf("MLflow: %s%n", page));
     }
 
-    /** Says what came out of a run, in words or as JSON, and tells MLflow of it; returns the exit code. */
-    int report(LabelJob.Labelled finished, StorageConfig storage) {
+    /** Says what came out of a run, in words or as JSON; returns the exit code. */
+    int report(LabelJob.Labelled finished) {
         RunSummary summary = finished.summary();
         output.report(terminal, json(summary, finished.report()), () -> print(summary, finished.report()));
-        // Last, for a server may take its time.
-        track(finished, storage);
+        printPage(finished);
         return ExitCode.of(summary.state());
     }
 
-    /** The same for the labels of a model that was learned. Its workflow has told MLflow. */
+    /** The same for the labels of a model that was learned. */
     int report(LearningJob.Learned learned) {
         RunSummary summary = learned.summary();
         SelfTrainResult result = learned.result();
@@ -63,7 +58,7 @@ record LabelReporter(Terminal terminal, RunTracking tracking, OutputOptions outp
         return ExitCode.of(result.state());
     }
 
-    /** The same for a preview, of which MLflow is not told. */
+    /** The same for a preview. */
     int report(PreviewJob.Previewed preview) {
         LabelJob.Labelled sample = preview.sample();
         Map<String, Object> json = json(sample.summary(), sample.report());

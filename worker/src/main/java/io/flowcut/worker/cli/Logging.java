@@ -11,6 +11,7 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import io.flowcut.worker.config.LogConfig;
+import io.flowcut.workflows.dataset.Labelling;
 import java.nio.file.Path;
 import java.util.logging.Handler;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class Logging {
 
     private static final Logger ROOT = CONTEXT.getLogger(Logger.ROOT_LOGGER_NAME);
     private static final String PATTERN = "%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n";
+    private static final String BRIEF = "flowcut: %msg%n%nopex";
     private static final String CONSOLE = "console";
 
     /** The HTTP library inside MLflow's client. A level lasts only as long as somebody holds its logger. */
@@ -40,12 +42,7 @@ final class Logging {
         ROOT.setLevel(debug ? Level.INFO : Level.WARN);
         Logger ours = CONTEXT.getLogger(OURS);
         ours.setLevel(debug ? Level.DEBUG : Level.INFO);
-        ThresholdFilter threshold = new ThresholdFilter();
-        threshold.setLevel(debug ? "DEBUG" : "WARN");
-        threshold.start();
-        ConsoleAppender<ILoggingEvent> console = console(debug ? PATTERN : "flowcut: %msg%n%nopex");
-        console.addFilter(threshold);
-        (debug ? ROOT : ours).addAppender(console);
+        (debug ? ROOT : ours).addAppender(debug ? console(PATTERN) : warnings(BRIEF));
         // It warns that it has no CUDA on every machine without a GPU; Devices says so where it matters.
         CONTEXT.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
         // gRPC logs through java.util.logging, whose console handler would write around all this.
@@ -69,6 +66,26 @@ final class Logging {
         }
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, thrown) -> ROOT.error("the thread {} has failed", thread.getName(), thrown));
+    }
+
+    /** A worker runs for weeks and prints no summary, so its text has times, and a line for each failed video. The other formats have both anyway. */
+    static void forWorker(boolean debug) {
+        if (!debug && !Terminal.jsonLog) {
+            Terminal.timedLog = true;
+            ConsoleAppender<ILoggingEvent> console = warnings("%d{\"yyyy-MM-dd'T'HH:mm:ss'Z'\",UTC} " + BRIEF);
+            CONTEXT.getLogger(OURS).detachAppender(CONSOLE);
+            CONTEXT.getLogger(OURS).addAppender(console);
+            CONTEXT.getLogger(Labelling.FAILED_VIDEOS).addAppender(console);
+        }
+    }
+
+    private static ConsoleAppender<ILoggingEvent> warnings(String pattern) {
+        ThresholdFilter threshold = new ThresholdFilter();
+        threshold.setLevel("WARN");
+        threshold.start();
+        ConsoleAppender<ILoggingEvent> console = console(pattern);
+        console.addFilter(threshold);
+        return console;
     }
 
     /** Adds the log file of a run, replacing that of the last one. */

@@ -1,7 +1,5 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.training.experiments.WorkflowRun;
-import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobStatus;
 import java.nio.file.Path;
@@ -12,12 +10,12 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the progress of a run: a bar on a terminal, else a line every few seconds. MLflow is told of it too. */
+/** Shows the progress of a run: a bar on a terminal, else a line every few seconds. */
 final class ProgressDisplay implements Job.Listener {
     private static final long LINE_NANOS = 5_000_000_000L;
 
     private final RootCommand program;
-    private final RunTracking tracking;
+
     private final boolean quiet;
     private Optional<ProgressBar> bar = Optional.empty();
     private long nextLine = System.nanoTime();
@@ -25,9 +23,9 @@ final class ProgressDisplay implements Job.Listener {
     private long lastChange;
     private @Nullable JobStatus last;
 
-    ProgressDisplay(RootCommand program, RunTracking tracking, boolean quiet) {
+    ProgressDisplay(RootCommand program, boolean quiet) {
         this.program = program;
-        this.tracking = tracking;
+
         this.quiet = quiet;
     }
 
@@ -37,8 +35,8 @@ final class ProgressDisplay implements Job.Listener {
     }
 
     @Override
-    public void follows(WorkflowRun workflow) {
-        tracking.follow(workflow);
+    public void warn(String line) {
+        program.terminal.note(line);
     }
 
     @Override
@@ -52,7 +50,7 @@ final class ProgressDisplay implements Job.Listener {
     public void progress(JobStatus reported) {
         JobStatus job = last == null ? reported : reported.notBehind(last);
         last = job.equals(reported) ? job : last;
-        tracking.progress(job);
+
         if (quiet) {
             return;
         }

@@ -1,10 +1,13 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
-import io.flowcut.worker.run.ResultJob;
+import io.flowcut.worker.run.JobKind;
+import io.flowcut.worker.run.JobResult;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.RemoteService;
+import io.flowcut.workflows.api.SelfTrainResult;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,9 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "result",
         description = {
-            "Wait for a job, then write its run.json and its report.",
+            "Wait for a job, and print its result.",
             "",
-            "With --out the labels are copied there first. Ctrl-C ends the waiting; the job goes on."
+            "A job ends without this command. It also sends the run to MLflow, should the workers not know the server. With --out the labels are copied there first. Ctrl-C ends the waiting; the job goes on."
         },
         footer = {"", "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."})
 final class ResultCommand extends BaseCommand {
@@ -49,21 +52,35 @@ final class ResultCommand extends BaseCommand {
         FlowCutConfig loaded = config.load(environment());
         StopSignal stop = Signals.install(terminal(), "stopping; the job goes on");
         RunTracking tracking = new RunTracking(environment(), price);
-        ProgressDisplay display = new ProgressDisplay(program(), tracking, output.quiet);
-        try (RemoteService service = temporal.connect(environment())) {
-            ResultJob result = new ResultJob(service, loaded);
-            LabelReporter reporter = new LabelReporter(terminal(), tracking, output);
-            Optional<Integer> exitCode;
-            if (result.learns(job)) {
-                require(out.isEmpty(), "--out: the labels of a job that learns a model stay beside that model");
-                exitCode = result.awaitLearned(job, display, stop).map(reporter::report);
-            } else {
-                exitCode = result.finish(job, out, display, stop)
-                        .map(labelled -> reporter.report(labelled, loaded.storage()));
-            }
-            return exitCode.orElseGet(() -> stop.exitCode().orElseThrow());
-        } finally {
-            tracking.stop();
+        ProgressDisplay display = new ProgressDisplay(program(), output.quiet);
+        try (RemoteService service = temporal.connect(environment());
+                AnyFiles files = new AnyFiles(loaded.storage().options(""))) {
+            JobResult result = new JobResult(service, loaded, files, tracking, job, display);
+            require(
+                    out.isEmpty() || result.kind() == JobKind.LABELLING,
+                    "--out: copies only the labels of a job that learns no model");
+            return result.await(stop) ? report(result) : stop.exitCode().orElseThrow();
         }
+    }
+
+    private int report(JobResult result) {
+        return switch (result.kind()) {
+            case LABELLING -> reporter(output).report(result.labelled(out));
+            case ASSEMBLING -> {
+                new DatasetReporter(terminal(), output).report(result.output(), result.assembled());
+                yield ExitCode.DONE;
+            }
+            case TRAINING -> {
+                new TrainingReporter(terminal(), output).report(result.trained());
+                yield ExitCode.DONE;
+            }
+            case SELF_TRAINING -> {
+                SelfTrainResult made = result.selfTrained();
+                // A model that learns from a few frames is compared with nothing.
+                yield made.comparison().file().isEmpty()
+                        ? reporter(output).report(result.learned())
+                        : new SelfTrainingReporter(terminal(), output).report(made);
+            }
+        };
     }
 }

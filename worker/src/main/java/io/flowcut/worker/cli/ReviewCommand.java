@@ -200,12 +200,10 @@ final class ReviewCommand extends BaseCommand {
                 return;
             }
         }
-        LabelJob job = new LabelJob(inputs, output.name());
+        LabelJob job = new LabelJob(inputs, output.name()).untracked();
         RunSummary summary = run(job, settings, out, EmbeddedService::new, new OutputOptions())
                 .summary();
         summary.failures().forEach(failure -> note("skipped " + failure.message()));
-        // Such a run is not recorded, and would be shown as running throughout the review.
-        tracking().stop();
     }
 
     private void writeForCvat(String labels) throws InterruptedException {

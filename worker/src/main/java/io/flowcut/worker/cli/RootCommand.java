@@ -2,14 +2,12 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.worker.config.Preset;
-import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.workflows.config.Settings;
 import java.nio.file.Path;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,8 +62,6 @@ public final class RootCommand extends BaseCommand {
     final Terminal terminal;
     final Map<String, String> environment;
     final Pipeline pipeline;
-    /** Made when it is needed: it would start logging, for which {@code --help} need not wait. */
-    private @Nullable RunTracking tracking;
 
     @Option(
             names = "--debug",
@@ -90,6 +86,7 @@ public final class RootCommand extends BaseCommand {
     /** The program with all commands, whose steps the pipeline carries out. */
     public static CommandLine commandLine(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
         Terminal.jsonLog = false;
+        Terminal.timedLog = false;
         ErrorHandling errors = new ErrorHandling(terminal);
         RootCommand root = new RootCommand(terminal, environment, pipeline);
         CommandLine program = new CommandLine(root)
@@ -114,25 +111,12 @@ public final class RootCommand extends BaseCommand {
             return helped;
         }
         Logging.install(ErrorHandling.has(parsed, "--debug"));
-        try {
-            return new CommandLine.RunLast().execute(parsed);
-        } finally {
-            if (tracking != null) {
-                tracking.stop();
-            }
-        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     @Override
     void execute() {
         throw misused("a command is missing, such as demo or label (flowcut --help lists them)");
-    }
-
-    synchronized RunTracking sharedTracking() {
-        if (tracking == null) {
-            tracking = new RunTracking(environment);
-        }
-        return tracking;
     }
 
     /** Versions of everything that labels depend on. */

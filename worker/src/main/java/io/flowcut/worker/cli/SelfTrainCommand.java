@@ -1,23 +1,19 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.Submissions;
-import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.api.Comparison;
-import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.config.NetworkConfig;
-import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.request.SelfTrainStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +42,6 @@ import picocli.CommandLine.Option;
             "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
         })
 final class SelfTrainCommand extends BaseCommand {
-    private static final int LISTED_VIDEOS = 20;
 
     @Mixin
     private VideoOptions videos;
@@ -83,6 +78,12 @@ final class SelfTrainCommand extends BaseCommand {
             description = "Register the model under this name in MLflow; default: flowcut.")
     private String register = "flowcut";
 
+    @Option(names = "--detach", description = Submitter.DETACH)
+    private boolean detach;
+
+    @Mixin
+    private OrderOptions order;
+
     @Mixin
     private ConfigOptions config;
 
@@ -98,18 +99,27 @@ final class SelfTrainCommand extends BaseCommand {
         RegisteredModels.checkName("--register", model);
         var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
-        FlowCutConfig loaded = withModel(given, storage -> Job.store(storage, out));
+        FlowCutConfig loaded = withModel(given, storage -> detach ? storage.shared() : Job.store(storage, out));
         require(
                 !loaded.pipeline().prompts().learn(),
                 "--learn-from: flowcut label takes this option, and trains a model too");
         SelfTrainSettings.check(loaded);
         tracking().artifactTrouble().ifPresent(this::note);
-        SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), output);
-        for (LabelResult labels : List.of(result.labels(), result.predicted())) {
-            videos.keepArena(Location.of(labels.annotations()).parent(), loaded.storage(), this::note);
+        if (detach) {
+            new Submitter(this, temporal, order.order(this), output.json)
+                    .submit(job, loaded, out, Jobs.Existing.RUN_AGAIN);
+            keepArena(loaded);
+            return ExitCode.DONE;
         }
-        output.report(terminal(), result, () -> print(result));
-        return ExitCode.of(result.state());
+        SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), order.order(this), output);
+        keepArena(loaded);
+        return new SelfTrainingReporter(terminal(), output).report(result);
+    }
+
+    private void keepArena(FlowCutConfig loaded) {
+        for (SelfTrainStage stage : List.of(SelfTrainStage.LABEL, SelfTrainStage.PREDICT)) {
+            videos.keepArena(Location.of(out).resolve(stage.folder()), loaded.storage(), this::note);
+        }
     }
 
     private List<String> settings() {
@@ -120,62 +130,5 @@ final class SelfTrainCommand extends BaseCommand {
         sample.ifPresent(parts -> settings.add("rounds.sample=" + parts));
         rounds.ifPresent(count -> settings.add("rounds.count=" + count));
         return settings;
-    }
-
-    private void print(SelfTrainResult result) {
-        print("first labels", result.labels());
-        println("model: " + Location.of(result.training().model()));
-        print("the model's labels", result.predicted());
-
-        Comparison comparison = result.comparison();
-        printf("%n%23s  %29s%n", "TRACKS", "MASKS");
-        println("  ADDED DROPPED    KEPT      ADDED   DROPPED      KEPT  VIDEO");
-        comparison.videos().stream().limit(LISTED_VIDEOS).forEach(video -> print(video.counts(), video.videoId()));
-        boolean more = comparison.videos().size() > LISTED_VIDEOS;
-        print(comparison.total(), more ? "(all, also those not listed)" : "(all)");
-        println("");
-        terminal().warn(result.warnings());
-        Stream<FailedVideo> failures =
-                Stream.of(result.labels(), result.predicted()).flatMap(labels -> labels.failures().stream());
-        terminal().failures("skipped", failures.distinct());
-        comparison.verdict().ifPresent(verdict -> print(comparison.videos(), verdict));
-        result.runUrl().ifPresent(url -> println("MLflow: " + url));
-        println("comparison: " + Location.of(comparison.file()));
-    }
-
-    private void print(List<Comparison.Video> videos, Comparison.Verdict verdict) {
-        println("USE        VIDEO");
-        videos.stream()
-                .limit(LISTED_VIDEOS)
-                .forEach(video -> video.advice()
-                        .ifPresent(advice -> printf("%-9s  %s: %s%n", advice.use(), video.videoId(), advice.reason())));
-        println("");
-        verdict.score()
-                .ifPresentOrElse(
-                        score -> printf(
-                                "the model %s its check, with a score of %.3f on held-back tracks%n",
-                                verdict.passed() ? "passes" : "fails", score),
-                        () -> println("the model was not checked, since no confirmed track was held back"));
-        String neither = verdict.useNeither() == 0 ? "" : ", neither for " + verdict.useNeither();
-        printf(
-                "estimated without ground truth: use predicted/ for %s, labels/ for %d%s%n",
-                Markdown.count(verdict.usePredicted(), "video"), verdict.useLabels(), neither);
-        if (!verdict.unlike().isEmpty()) {
-            println("a further round (--rounds) samples these first: "
-                    + FolderListing.some(verdict.unlike(), LISTED_VIDEOS));
-        }
-    }
-
-    private void print(Comparison.Counts counts, String video) {
-        printf("%7d %7d %7d  ", counts.addedTracks(), counts.droppedTracks(), counts.keptTracks());
-        printf("%9d %9d %9d  %s%n", counts.addedMasks(), counts.droppedMasks(), counts.keptMasks(), video);
-    }
-
-    private void print(String title, LabelResult labels) {
-        String masks = Markdown.count(labels.counts().masks(), "mask");
-        String tracks = Markdown.count(labels.counts().tracks(), "track");
-        printf(
-                "%s: %s in %s, %s%n",
-                title, masks, tracks, Location.of(labels.annotations()).parent());
     }
 }

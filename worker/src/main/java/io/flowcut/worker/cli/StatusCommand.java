@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.run.JobReport;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.service.RemoteService;
@@ -54,7 +55,7 @@ final class StatusCommand extends BaseCommand {
             if (job != null) {
                 return show(jobs);
             }
-            List<JobStatus> all = jobs.list(MOST_LISTED);
+            List<JobReport> all = jobs.list(MOST_LISTED);
             print(Map.of("jobs", all), StatusTable.of(all));
             return ExitCode.DONE;
         }
@@ -63,19 +64,20 @@ final class StatusCommand extends BaseCommand {
     /** Shows a job, and where it is to be followed, again and again until it has ended. */
     private int show(Jobs jobs) throws InterruptedException {
         boolean live = watch || (terminal().interactive() && !once && !json.wanted);
-        JobStatus status = jobs.status(job);
-        while (live && status.open()) {
+        JobReport report = jobs.report(job);
+        while (live && report.status().open()) {
             if (terminal().interactive()) {
                 // Home, then clear below: less flicker than clearing first.
-                terminal().err().print("\033[H\033[2J" + StatusTable.of(status));
+                terminal().err().print("\033[H\033[2J" + StatusTable.of(report));
             } else {
-                terminal().err().println(StatusTable.line(status));
+                terminal().err().println(StatusTable.line(report.status()));
             }
             terminal().err().flush();
             TimeUnit.SECONDS.sleep(REFRESH_SECONDS);
-            status = jobs.status(job);
+            report = jobs.report(job);
         }
-        print(status, StatusTable.of(status));
+        print(report, StatusTable.of(report));
+        JobStatus status = report.status();
         if (!status.open() && !status.state().equals("done")) {
             return ExitCode.FAILED;
         }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.run.JobReport;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.time.Duration;
@@ -10,28 +11,62 @@ import java.util.Locale;
 final class StatusTable {
     private StatusTable() {}
 
-    static String of(List<JobStatus> jobs) {
+    static String of(List<JobReport> jobs) {
         if (jobs.isEmpty()) {
             return "no jobs\n";
         }
         StringBuilder text = new StringBuilder();
-        String format = "%-12s %-10s %22s %12s  %-20s  %s";
-        row(text, format, "STATE", "STAGE", "DONE", "LEFT", "STARTED", "JOB");
-        for (JobStatus job : jobs) {
+        String format = "%-12s %-10s %22s %12s  %-20s  %6s  %-6s  %8s  "
+                + Terminal.column(jobs.stream().map(StatusTable::output), "OUTPUT") + "  %s";
+        row(text, format, "STATE", "STAGE", "DONE", "LEFT", "STARTED", "FAILED", "MLFLOW", "PRIORITY", "OUTPUT", "JOB");
+        for (JobReport report : jobs) {
+            JobStatus job = report.status();
+            JobStatus.Videos videos = job.videos();
             String done = job.total() > 0 ? job.done() + "/" + job.total() + " " + job.unit() : "";
+            if (videos != null && (done.isEmpty() || (videos.failed() > 0 && !job.open()))) {
+                done = videos.done() - videos.failed() + "/" + videos.total() + " videos";
+            }
             String left = job.open() && job.etaSeconds() >= 0 ? readable(job.etaSeconds()) : "";
-            row(text, format, job.state(), job.stage(), done, left, job.startedAt(), job.job());
+            row(
+                    text,
+                    format,
+                    job.state(),
+                    job.stage(),
+                    done,
+                    left,
+                    job.startedAt(),
+                    videos == null ? "" : Long.toString(videos.failed()),
+                    report.mlflowOwed().isEmpty() ? "" : "owed",
+                    report.priority(),
+                    output(report),
+                    job.job());
         }
         return text.toString();
     }
 
+    private static String output(JobReport report) {
+        return report.output().replaceFirst("^file://", "");
+    }
+
     /** One job with all that is known of it. */
-    static String of(JobStatus job) {
+    static String of(JobReport report) {
+        JobStatus job = report.status();
         StringBuilder text = new StringBuilder();
         row(text, "job      %s", job.job());
         String stage = job.stage().isEmpty() ? "" : ", stage " + job.stage();
         row(text, "state    %s%s%s", job.state(), stage, job.message().isEmpty() ? "" : ": " + job.message());
         row(text, "started  %s, %s %s", job.startedAt(), job.open() ? "running for" : "took", readable(job.seconds()));
+        if (!report.output().isEmpty()) {
+            row(text, "output   %s", output(report));
+        }
+        row(
+                text,
+                "priority %d%s",
+                report.priority(),
+                report.fairnessKey().isEmpty() ? "" : ", fairness key " + report.fairnessKey());
+        if (!report.mlflowOwed().isEmpty()) {
+            row(text, "owed     MLflow lacks %s", report.mlflowOwed());
+        }
         if (job.total() > 0) {
             row(text, "%-8s %s", job.unit(), amount(job));
         }

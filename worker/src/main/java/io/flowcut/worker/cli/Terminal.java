@@ -3,6 +3,8 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +18,9 @@ import java.util.stream.Stream;
 public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
     /** Whether the log has JSON lines. Here and not in {@link Logging}, which {@code --help} need not load. */
     static volatile boolean jsonLog;
+
+    /** Whether lines of text begin with their time, as those of a worker do. */
+    static volatile boolean timedLog;
 
     /** Prints a result, with numbers in the same format in every locale. */
     void printf(String format, Object... values) {
@@ -48,9 +53,13 @@ public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
         if (jsonLog) {
             text.lines().filter(line -> !line.isBlank()).forEach(line -> err.print(JsonLog.info(line.strip())));
         } else {
-            err.println(text);
+            err.println(timed(text));
         }
         err.flush();
+    }
+
+    private static String timed(String line) {
+        return timedLog && !line.isEmpty() ? Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line : line;
     }
 
     /** The same after the name of the program. */

@@ -6,13 +6,10 @@ import io.flowcut.worker.config.Preset;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.Submissions;
-import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,6 +71,12 @@ final class TrainCommand extends BaseCommand {
             description = "Maximum number of self-training rounds; the same as --set rounds.count=N.")
     private Integer rounds;
 
+    @Option(names = "--detach", description = Submitter.DETACH)
+    private boolean detach;
+
+    @Mixin
+    private OrderOptions order;
+
     @Mixin
     private ConfigOptions.Sources config;
 
@@ -94,43 +97,13 @@ final class TrainCommand extends BaseCommand {
         RegisteredModels.checkName("--register", model);
         Job.Kind<TrainingResult> job = Submissions.training(data, name == null ? folderName : name, model);
         tracking().artifactTrouble().ifPresent(this::note);
-        TrainingResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
-        output.report(terminal(), json(result), () -> {
-            result.rounds().forEach(round -> println(line(round)));
-            terminal().warn(result.warnings());
-            result.runUrl().ifPresent(url -> println("MLflow: " + url));
-            println("model: " + Location.of(result.modelUri()));
-        });
-    }
-
-    private static Map<String, Object> json(TrainingResult result) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("state", "done");
-        json.put("best", result.best());
-        json.put("steps", result.bestRound().model().step());
-        result.bestRound().model().validation().ifPresent(metrics -> {
-            json.put("ap50", metrics.ap50());
-            json.put("ap", metrics.ap());
-            metrics.score().ifPresent(score -> json.put("score", score));
-        });
-        json.put("rounds", result.rounds().size());
-        json.put("model", result.modelUri());
-        result.runUrl().ifPresent(url -> json.put("mlflow", url));
-        json.put("warnings", result.warnings());
-        return json;
-    }
-
-    private static String line(RoundResult round) {
-        String metrics = round.model()
-                .validation()
-                .map(best -> String.format(Locale.ROOT, "AP50 %.1f, AP %.1f", 100 * best.ap50(), 100 * best.ap())
-                        + (best.segments() > 0 ? " on " + best.segments() + " validation segments" : "")
-                        + best.score()
-                                .map(score -> String.format(Locale.ROOT, ", score %.2f on held-back tracks", score))
-                                .orElse(""))
-                .orElse("not validated");
-        return "round " + round.round() + ": " + round.steps() + " steps" + (round.early() ? " (ended early)" : "")
-                + ", model of step " + round.model().step() + ": " + metrics
-                + (round.counts() ? "" : "; not better, left out");
+        if (detach) {
+            new Submitter(this, temporal, order.order(this), output.json)
+                    .submit(job, settings, folder.toString(), Jobs.Existing.RUN_AGAIN);
+            return;
+        }
+        TrainingResult result =
+                run(job, settings, folder.toString(), temporal.services(environment()), order.order(this), output);
+        new TrainingReporter(terminal(), output).report(result);
     }
 }

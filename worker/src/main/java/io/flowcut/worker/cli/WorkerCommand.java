@@ -85,6 +85,7 @@ final class WorkerCommand extends BaseCommand {
                 Observability observability = Observability.start(loaded.metrics(), environment());
                 RemoteService service = temporal.connect(environment(), observability);
                 WorkerProcess worker = new WorkerProcess(service, loaded, polled, program().pipeline, observability)) {
+            Logging.forWorker(program().debug);
             worker.start();
             if (makeCurrent) {
                 worker.makeCurrent();

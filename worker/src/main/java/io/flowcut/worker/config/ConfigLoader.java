@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Spelling;
 import io.flowcut.workflows.error.FlowCutException;
@@ -122,6 +123,13 @@ public final class ConfigLoader {
             // Learning has another default.
             settings.put("network.backbone", network.backbone());
         }
+        return settings;
+    }
+
+    /** The same for a request that only labels. */
+    public static Map<String, Object> asRequest(PipelineConfig config) {
+        Map<String, Object> settings = asRequest(FlowCutConfig.DEFAULT.with(config));
+        settings.remove("network.backbone");
         return settings;
     }
 

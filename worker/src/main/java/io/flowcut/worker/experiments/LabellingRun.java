@@ -26,6 +26,9 @@ import java.util.Optional;
 
 /** What MLflow is told of a finished labelling job. */
 record LabellingRun(RunSummary summary, Location out) {
+    /** So many fit into a description. */
+    private static final int MOST_SKIPPED = 5;
+
     private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
 
     /** The settings that have shaped the labels. The artifact run.json has all. */
@@ -56,13 +59,40 @@ record LabellingRun(RunSummary summary, Location out) {
 
     String description() {
         Counts counts = summary.counts();
-        return "FlowCut found %s in %s of %s, and doubts the labels of %s. The labels are in %s, and the artifact `report.html` shows them."
+        double work = summary.steps().stream()
+                .filter(step -> !step.step().equals(RunSummary.OTHER))
+                .mapToDouble(RunSummary.Step::seconds)
+                .sum();
+        String verdict = "**%s** in %s, for %s of the workers' time%s."
                 .formatted(
-                        Markdown.count(counts.tracks(), "track"),
-                        Markdown.count(counts.frames(), "frame"),
-                        Markdown.count(counts.videos(), "video"),
-                        Markdown.count(summary.doubts().videos(), "video"),
-                        Markdown.longCode(out.toString()));
+                        counts.skippedVideos() == 0
+                                ? "Done"
+                                : "Done with " + Markdown.count(counts.skippedVideos(), "skipped video"),
+                        Markdown.duration(summary.seconds()),
+                        Markdown.duration(work),
+                        summary.gpu().seconds() > 0
+                                ? ", of which "
+                                        + Markdown.duration(summary.gpu().seconds()) + " on the GPU queue"
+                                : "");
+        String found =
+                "FlowCut found %s in %s of %s, and doubts the labels of %s. The labels are in %s, and the artifact `report.html` shows them."
+                        .formatted(
+                                Markdown.count(counts.tracks(), "track"),
+                                Markdown.count(counts.frames(), "frame"),
+                                Markdown.count(counts.videos(), "video"),
+                                Markdown.count(summary.doubts().videos(), "video"),
+                                Markdown.longCode(out.toString()));
+        return (verdict + "\n\n" + found + "\n" + skipped()).strip();
+    }
+
+    private String skipped() {
+        StringBuilder list = new StringBuilder();
+        summary.failures().stream()
+                .limit(MOST_SKIPPED)
+                .forEach(video -> list.append(
+                        "\n- Skipped " + Markdown.code(video.videoId()) + ": " + Markdown.longCode(video.message())));
+        int more = summary.counts().skippedVideos() - MOST_SKIPPED;
+        return more > 0 ? list + "\n- Skipped " + more + " more; see `run.json`." : list.toString();
     }
 
     /** The labelled videos as a dataset. If a trained model made the labels, also its version in the registry and its run. */

@@ -9,12 +9,10 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.TrackedFiles;
-import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.activities.training.experiments.WorkflowRun;
-import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
@@ -31,24 +29,21 @@ import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.request.SelfTrainStage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,22 +53,14 @@ import org.slf4j.LoggerFactory;
  * down never fails a run: {@code record} returns what went wrong, in one line, and the events stay in the outbox.
  */
 public final class RunTracking {
-    /** How often a job at work is shown. */
-    private static final long INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
     static final String ESTIMATE = "estimate";
-    private static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
+    static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
     private final Tracking tracking;
     private final Map<String, String> environment;
     private final double price;
-    private Optional<WorkflowRun> workflow = Optional.empty();
-    private @Nullable LiveRun live;
-    private String recorded = "";
-    private Pushed pushed = Pushed.NOTHING;
-    private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
-    private long next = System.nanoTime();
 
     /** @param environment variables to take the server, its credentials and the experiment from */
     public RunTracking(Map<String, String> environment) {
@@ -87,57 +74,24 @@ public final class RunTracking {
         this.price = price;
     }
 
-    /** Links the labelling that is recorded next to its workflow on a Temporal service. */
-    public void follow(WorkflowRun run) {
-        workflow = Optional.of(run);
+    /** The price of a worker of the GPU queue for an hour; 0 while not known. */
+    public double price() {
+        return price;
     }
 
-    /** The run of a job at work, which {@link #record} completes. */
-    private record LiveRun(String key, RunStarted started) {}
-
-    /** Shows what a labelling job has taken so far, where a server is named. Nobody waits for the server. */
-    public void progress(JobStatus job) {
-        JobStatus.Gpu gpu = job.gpu();
-        if (gpu == null || !tracking.hasServer() || !sending.isDone() || System.nanoTime() < next) {
-            return;
-        }
-        next = System.nanoTime() + INTERVAL;
-        long start = Instant.parse(job.startedAt()).toEpochMilli();
-        if (live == null) {
-            RunStarted started = new RunStarted(tracking.experiment(), "label " + job.job(), start, Map.of(), Map.of());
-            live = new LiveRun(job.job() + "-" + start, started);
-        }
-        Map<String, Number> metrics = new LinkedHashMap<>(Map.of("frames", job.done()));
-        putGpu(metrics, new GpuUse(gpu.seconds(), gpu.frames(), gpu.framesTwice()), (double) job.done() / job.total());
-        send(live, points(metrics, start + Math.round(job.seconds() * 1000), (long) job.seconds()));
-    }
-
-    /** Ends the run of a job that was shown and not recorded: it failed, or is no longer followed. */
-    public void stop() {
-        if (live != null) {
-            send(live, new RunEnded(Status.KILLED, System.currentTimeMillis()));
-            sending.completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
-            live = null;
-        }
-    }
-
-    /** Sends an event of a job at work by an outbox of its own: when the job ends, its whole run goes into one that stays. */
-    private void send(LiveRun run, TrackingEvent event) {
-        sending = sending.thenRunAsync(() -> {
-            try (WorkFolder folder = new WorkFolder()) {
-                Outbox outbox = new Outbox(folder.path());
-                outbox.append(run.key(), run.started());
-                outbox.append(run.key(), event);
-                tracking.push(outbox, () -> {});
-            } catch (RuntimeException e) {
-                // Whatever it is, the job and its end are not to notice.
-                log.debug("not shown in MLflow: {}", e.toString());
-            }
-        });
+    /** @param stages whether the job may be a self-training, whose stages have runs in their own folders */
+    public JobRuns of(FileSystem files, Location out, boolean stages) {
+        return new JobRuns(tracking, environment, files, out, stages);
     }
 
     /** Records a finished labelling run into its output folder. */
     public Optional<String> record(Location out, StorageConfig storage, RunSummary summary) {
+        return record(out, storage, summary, Optional.empty());
+    }
+
+    /** The same with a link to its workflow on a Temporal service. */
+    public Optional<String> record(
+            Location out, StorageConfig storage, RunSummary summary, Optional<WorkflowRun> workflow) {
         long start = Instant.parse(summary.startedAt()).toEpochMilli();
         long end = start + Math.round(summary.seconds() * 1000);
         LabellingRun labelling = new LabellingRun(summary, out);
@@ -145,21 +99,30 @@ public final class RunTracking {
         workflow.ifPresent(run -> tags.putAll(run.tags(labelling.description(), environment)));
         RunStarted started = started("label", summary.name(), start, labelling.parameters(), tags);
         List<String> artifacts = List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
-        Map<String, Number> metrics = new LinkedHashMap<>();
-        putGpu(metrics, summary.gpu(), 1);
+        Map<String, Number> metrics = usage(summary.gpu(), price, 1);
         metrics.putAll(labelling.metrics());
         return record(out, storage, new Run(started, end, metrics, artifacts), labelling::inputs);
-    }
-
-    /** The page of the run that was recorded last, if a server has it. */
-    public Optional<String> page() {
-        return Optional.ofNullable(pushed.pages().get(recorded));
     }
 
     /** Records a training dataset that was put together; it is shown among the datasets of the run. */
     public Optional<String> record(
             Location out, String name, AssemblyResult result, FlowCutConfig config, Instant start) {
-        Map<String, String> tags = Map.of("flowcut.dataset", name, OutputOutbox.DIGEST_TAG, result.digest());
+        String description = "**Done** in %s: %s for training, and %d for validation.\n\nThe dataset is in %s."
+                .formatted(
+                        Markdown.duration(
+                                (double) Duration.between(start, Instant.now()).toSeconds()),
+                        Markdown.count(result.train().segments(), "segment"),
+                        result.val().segments(),
+                        Markdown.longCode(out.toString()));
+        Map<String, String> tags = Map.of(
+                OutputOutbox.DESCRIPTION_TAG,
+                description,
+                OutputOutbox.OUTPUT_TAG,
+                out.uri(),
+                "flowcut.dataset",
+                name,
+                OutputOutbox.DIGEST_TAG,
+                result.digest());
         var settings = ConfigSchema.sections(ConfigSchema.keys(config.assembly()));
         RunStarted started = started("assemble", name, start.toEpochMilli(), settings, tags);
         Map<String, Number> metrics = new LinkedHashMap<>();
@@ -173,7 +136,8 @@ public final class RunTracking {
     /** @param artifacts files in the output folder */
     private record Run(RunStarted started, long end, Map<String, Number> metrics, List<String> artifacts) {}
 
-    private RunStarted started(
+    /** @param config its parameters, by section and key */
+    public RunStarted started(
             String command, String name, long start, Map<String, Map<String, Object>> config, Map<String, String> own) {
         Map<String, String> tags = new LinkedHashMap<>(own);
         tags.put(OutputOutbox.COMMAND_TAG, "flowcut " + command);
@@ -187,17 +151,13 @@ public final class RunTracking {
     /** @param inputs describes what the run read or made, and the runs that it follows, given access to its files */
     private Optional<String> record(
             Location out, StorageConfig storage, Run run, Function<FileSystem, List<TrackingEvent>> inputs) {
-        long start = run.started().startMillis();
-        String name = run.started().name().replaceFirst(" ", "-").replaceAll("[^A-Za-z0-9._-]", "_");
-        String key = live == null ? name + "-" + start : live.key();
-        live = null;
-        recorded = key;
-        sending.join();
+
         return change(out, storage, (files, outbox) -> {
             List<TrackingEvent> described = inputs.apply(files);
-            outbox.append(key, run.started());
+            String key = of(files, out, /* stages= */ false).complete(outbox, run.started());
+            long step = JobRuns.lastStep(outbox.started(key), run.end());
             described.forEach(event -> outbox.append(key, event));
-            outbox.append(key, points(run.metrics(), run.end(), (run.end() - start) / 1000 + 1));
+            outbox.append(key, points(run.metrics(), run.end(), step));
             run.artifacts().forEach(file -> outbox.appendFile(key, file));
             outbox.append(key, new RunEnded(Status.FINISHED, run.end()));
         });
@@ -213,7 +173,7 @@ public final class RunTracking {
                 // Nothing waits for a later push then.
                 return Optional.of("tracking: not recorded: " + e.getMessage());
             }
-            pushed = outbox.send(tracking, () -> {});
+            Pushed pushed = outbox.send(tracking, () -> {});
             return pushed.warning(trouble -> OutputOutbox.later(trouble, out));
         } catch (TrackingException e) {
             return Optional.of(OutputOutbox.later(String.valueOf(e.getMessage()), out));
@@ -274,35 +234,26 @@ public final class RunTracking {
             if (files.stat(out).isEmpty()) {
                 throw FlowCutException.badInput(out, "no such output folder");
             }
-            List<Location> folders = new ArrayList<>();
-            if (files.stat(out.resolve(OutputNames.SELF_TRAINING)).isPresent()) {
-                List.of(SelfTrainStage.values()).forEach(stage -> folders.add(out.resolve(stage.folder())));
-                folders.add(out.resolve(SelfTrainStage.COPY));
+            Pushed pushed = of(files, out, /* stages= */ true).push(() -> {});
+            if (out.path().isPresent()) {
+                return pushed;
             }
-            folders.add(out);
-            if (out.path().isEmpty()) {
-                // Earlier releases left the outbox of a folder in S3 on the machine that wrote the run.
-                folders.add(Location.of(storage.runFolder(Sha256.of(out.toString()))));
-            }
-            Pushed all = Pushed.NOTHING;
-            for (Location folder : folders) {
-                try (OutputOutbox outbox = new OutputOutbox(files, folder)) {
-                    all = all.plus(outbox.push(tracking, () -> {}));
-                }
-            }
-            return all;
+            // Earlier releases left the outbox of a folder in S3 on the machine that wrote the run.
+            Location local = Location.of(storage.runFolder(Sha256.of(out.toString())));
+            return pushed.plus(of(files, local, /* stages= */ false).push(() -> {}));
         }
     }
 
     /** @param step seconds since the start; MLflow keeps the value of the highest */
-    private static MetricsLogged points(Map<String, Number> metrics, long time, long step) {
+    static MetricsLogged points(Map<String, Number> metrics, long time, long step) {
         List<MetricPoint> points = new ArrayList<>();
         metrics.forEach((key, value) -> points.add(new MetricPoint(key, value.doubleValue(), time, step)));
         return new MetricsLogged(points);
     }
 
     /** @param done which part of the job is done */
-    private void putGpu(Map<String, Number> metrics, GpuUse gpu, double done) {
+    public static Map<String, Number> usage(GpuUse gpu, double price, double done) {
+        Map<String, Number> metrics = new LinkedHashMap<>();
         if (gpu.seconds() > 0) {
             metrics.put("gpuQueueSeconds", gpu.seconds());
         }
@@ -316,6 +267,7 @@ public final class RunTracking {
                 metrics.put("expectedCost", gpu.cost(price) / done);
             }
         }
+        return metrics;
     }
 
     /** The fields of a record of numbers, as metrics. */

@@ -22,7 +22,6 @@ import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
-import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
@@ -37,6 +36,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,7 +48,6 @@ import java.util.stream.Stream;
  * the same runs by their keys and gives them their parent, so it does not matter which outbox reaches the server first.
  */
 public final class SelfTrainingRun {
-    private static final String FAILURE_TAG = "flowcut.failure";
 
     private final Tracking tracking;
     private final FileSystem files;
@@ -93,7 +92,7 @@ public final class SelfTrainingRun {
             tags.put(OutputOutbox.OUTPUT_TAG, output.uri());
             tags.putAll(described);
             long start = stages.labels().startedMillis();
-            outbox.append(
+            outbox.start(
                     key, new RunStarted(tracking.experiment(), "self-train " + stages.name(), start, params, tags));
         } else {
             SelfTrainStage stage = reached.finished().get();
@@ -113,15 +112,37 @@ public final class SelfTrainingRun {
                     .forEach(name -> outbox.appendFile(key, name));
         });
         if (reached.state() != Stage.RUNNING) {
-            // An empty cause clears that of an earlier attempt.
-            if (!reached.cause().isEmpty()
-                    || outbox.events(key).stream()
-                            .anyMatch(event ->
-                                    event instanceof TagsSet set && set.tags().containsKey(FAILURE_TAG))) {
-                outbox.append(key, new TagsSet(Map.of(FAILURE_TAG, reached.cause())));
+            RunEnded end = new RunEnded(Status.valueOf(reached.state().name()), System.currentTimeMillis());
+            if (end.status() == Status.FINISHED) {
+                String description = verdict(end) + "\n\n" + described.get(OutputOutbox.DESCRIPTION_TAG);
+                outbox.restate(key, outbox.started(key).with(Map.of(OutputOutbox.DESCRIPTION_TAG, description)));
+                outbox.append(key, end);
+            } else {
+                outbox.abandon(key, end, reached.cause());
             }
-            outbox.append(key, new RunEnded(Status.valueOf(reached.state().name()), System.currentTimeMillis()));
         }
+    }
+
+    private String verdict(RunEnded end) {
+        int skipped = read(Location.of(stages.folder(SelfTrainStage.PREDICT)).resolve(OutputNames.SUMMARY), "/counts")
+                .path("skippedVideos")
+                .asInt();
+        String cost = "The job took "
+                + Markdown.duration((end.endMillis() - stages.labels().startedMillis()) / 1e3)
+                + (skipped > 0 ? ", and skipped " + Markdown.count(skipped, "video") + "." : ".");
+        JsonNode verdict = read(output.resolve(OutputNames.COMPARISON), "/verdict");
+        if (!verdict.path("score").isNumber()) {
+            return "**Done; the model was not checked.** " + cost;
+        }
+        return String.format(
+                Locale.ROOT,
+                "**The model %s its check, with a score of %.3f.** %s Use the model's labels for %s, the first labels for %d, and neither for %d.",
+                verdict.path("passed").asBoolean() ? "passes" : "fails",
+                verdict.path("score").asDouble(),
+                cost,
+                Markdown.count(verdict.path("usePredicted").asInt(), "video"),
+                verdict.path("useLabels").asInt(),
+                verdict.path("useNeither").asInt());
     }
 
     private static String description(Stages stages) {

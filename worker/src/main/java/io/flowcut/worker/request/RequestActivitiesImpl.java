@@ -4,10 +4,10 @@ import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
+import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.UnknownClasses;
@@ -15,9 +15,11 @@ import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.JobStart;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
+import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
@@ -34,16 +36,16 @@ import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.Activity;
-import io.temporal.activity.ActivityInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Understands what other applications ask for. */
+/** Opens the requests of the public workflows, and publishes their results. */
 final class RequestActivitiesImpl implements RequestActivities {
     private static final Logger log = LoggerFactory.getLogger(RequestActivitiesImpl.class);
 
@@ -75,13 +77,35 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public OpenedLabels openLabels(Object request) {
-        ActivityInfo info = Activity.getExecutionContext().getInfo();
-        String run =
-                Sha256.of(info.getWorkflowId() + "/" + info.getWorkflowRunId()).substring(0, 16);
-        return ActivityBoundary.call(progress -> open(RequestReader.read(request, LabelRequest.class), run, progress));
+        return ActivityBoundary.call(progress -> {
+            LabelRequest asked = RequestReader.read(request, LabelRequest.class);
+            return asJob(place(asked.output()), () -> open(asked, "", progress));
+        });
     }
 
-    /** @param run names the staging folder */
+    /** Opens a request as the owner of its output folder. */
+    <T> T asJob(JobOutput output, Supplier<T> open) {
+        return JobStart.ofActivity(storage, output.place(), new RunTracking(environment), open);
+    }
+
+    @Override
+    public void restoreInputs(Object request, OpenedLabels opened) {
+        // A self-training begins again as a whole when a stage cannot.
+        if (!Location.of(opened.request().output()).name().equals(RequestedLabels.STAGE)) {
+            ActivityBoundary.call(progress -> {
+                try {
+                    LabelRequest asked = RequestReader.read(request, LabelRequest.class);
+                    preparation(progress).restore(asked.inputs(), settings(asked), opened.output());
+                } catch (FlowCutException e) {
+                    // Since gc keeps them, they are most likely still there.
+                    log.info("the inputs cannot be listed again: {}", e.getMessage());
+                }
+                return opened;
+            });
+        }
+    }
+
+    /** @param run as in {@link RequestedLabels} */
     OpenedLabels open(LabelRequest asked, String run, StepProgress progress) {
         PipelineConfig config = settings(asked);
         PipelineConfig resolved = withModel(config);
@@ -137,9 +161,16 @@ final class RequestActivitiesImpl implements RequestActivities {
             LabelJob.Labelled published = RequestedLabels.publish(staged, storage, worker, progress);
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
-            RunTracking tracking = new RunTracking(environment);
-            tracking.follow(TrackingActivitiesImpl.currentWorkflow());
-            tracking.record(published.folder(), worker.storage(), summary).ifPresent(warnings::add);
+            if (!staged.opened().untracked()) {
+                Optional<WorkflowRun> workflow = Optional.of(TrackingActivitiesImpl.currentWorkflow())
+                        .filter(any -> !EmbeddedService.serves(
+                                Activity.getExecutionContext().getWorkflowClient()));
+
+                new RunTracking(environment)
+                        .record(published.folder(), worker.storage(), summary, workflow)
+                        .ifPresent(warnings::add);
+            }
+            JobStart.finishOfActivity(storage.files(), published.folder());
             String annotations = new PackedFolder(storage.files(), published.folder())
                     .labelFile()
                     .uri();
@@ -164,10 +195,14 @@ final class RequestActivitiesImpl implements RequestActivities {
         return ActivityBoundary.call(progress -> {
             AssembleRequest asked = RequestReader.read(request, AssembleRequest.class);
             JobOutput output = place(asked.output());
-            List<String> labels =
-                    asked.labels().stream().map(folder -> place(folder).uri()).toList();
+            List<String> labels = asked.labels().stream()
+                    .map(folder -> place(folder).place().uri())
+                    .toList();
             FlowCutConfig config = ConfigLoader.ofRequest(asked.settings(), AssemblyConfig.DEFAULT);
-            return new AssemblyRequest(asked.name().orElseGet(output::name), labels, config.assembly(), output.uri());
+            return asJob(
+                    output,
+                    () -> new AssemblyRequest(
+                            asked.name().orElseGet(output::name), labels, config.assembly(), output.uri()));
         });
     }
 
@@ -192,8 +227,16 @@ final class RequestActivitiesImpl implements RequestActivities {
             String dataset = place(asked.dataset()).uri();
             TrainingConfig config = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
                     .training();
-            return new TrainingRequest(
-                    name, dataset, output.uri(), config, asked.registerAs(), knowsAttributes(), Optional.empty());
+            return asJob(
+                    output,
+                    () -> new TrainingRequest(
+                            name,
+                            dataset,
+                            output.uri(),
+                            config,
+                            asked.registerAs(),
+                            knowsAttributes(),
+                            Optional.empty()));
         });
     }
 }

@@ -2,13 +2,15 @@ package io.flowcut.worker.request;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.run.TrackJobActivitiesImpl;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A pipeline whose workers also understand the requests of other applications. */
+/** A pipeline whose workers also open, publish and track the jobs of the public workflows. */
 public final class RequestPipeline implements Pipeline {
     private final Pipeline pipeline;
     private final Map<String, String> environment;
@@ -24,7 +26,10 @@ public final class RequestPipeline implements Pipeline {
         Steps steps = pipeline.open(storage, config);
         RequestActivitiesImpl requests = new RequestActivitiesImpl(storage, config, environment);
         List<Object> activities = new ArrayList<>(steps.activities());
-        activities.addAll(List.of(requests, new SelfTrainActivitiesImpl(requests)));
+        activities.addAll(List.of(
+                requests,
+                new SelfTrainActivitiesImpl(requests),
+                new TrackJobActivitiesImpl(storage.files(), new RunTracking(environment))));
         return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
     }
 }

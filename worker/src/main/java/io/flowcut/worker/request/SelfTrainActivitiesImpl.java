@@ -5,6 +5,9 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.KeptInputs;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.activities.training.sampling.CollectionSampler;
@@ -13,12 +16,14 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.SelfTrainingRun;
+import io.flowcut.worker.run.InputState;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelComparison;
 import io.flowcut.worker.run.LearningInputs;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.run.RunSettings;
+import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.AssembleResult;
@@ -38,18 +43,17 @@ import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Divides the request of a self-training among its stages, and does what lies between them. */
 record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTrainActivities {
-    /** The same for every run, so that the next one clears what a killed one has staged. */
-    private static final String STAGING = "self-training";
 
     /** The copy keeps the tracks that the labels drop, since these become the refuted and the doubtful pseudo-labels. */
     private static final double LOWEST_SCORE = 0.1;
@@ -58,7 +62,11 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     private record Asked(SelfTrainRequest request, PipelineConfig pipeline, Location output, String name, String job) {
         LabelRequest labelsInto(Location folder) {
             return new LabelRequest(
-                    request.inputs(), uri(folder), labelling(pipeline), Optional.of(name), /* replace= */ true);
+                    request.inputs(),
+                    uri(folder),
+                    ConfigLoader.asRequest(pipeline),
+                    Optional.of(name),
+                    /* replace= */ true);
         }
     }
 
@@ -72,7 +80,10 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
 
     @Override
     public Stages openSelfTraining(Object request) {
-        return ActivityBoundary.call(progress -> open(RequestReader.read(request, SelfTrainRequest.class), progress));
+        return ActivityBoundary.call(progress -> {
+            SelfTrainRequest asked = RequestReader.read(request, SelfTrainRequest.class);
+            return requests.asJob(RequestActivitiesImpl.place(asked.output()), () -> open(asked, progress));
+        });
     }
 
     private Stages open(SelfTrainRequest request, StepProgress progress) {
@@ -90,7 +101,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
 
         Location root = layout.root();
         OpenedLabels first = requests.cleared(layout.first());
-        files().write(root.resolve(OutputNames.SELF_TRAINING), out -> out.write(job.getBytes(StandardCharsets.UTF_8)));
+
         String dataset = uri(root.resolve(SelfTrainStage.ASSEMBLE.folder()));
         Map<String, Object> filters = assembly(config, first.request().videos());
         if (config.training().rounds().mirroredCopy()) {
@@ -103,7 +114,12 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
                 name, dataset, model, config.training(), request.registerAs(), attributes, Optional.empty());
         PipelineConfig prediction = prediction(layout.inherited(), root);
 
-        return new Stages(name, uri(root), job, settings, first, assembly, training, prediction, layout.learning());
+        String key = runKey(job, layout, training);
+        files().write(root.resolve(OutputNames.SELF_TRAINING), out -> out.write(key.getBytes(StandardCharsets.UTF_8)));
+        Stages stages =
+                new Stages(name, uri(root), key, settings, first, assembly, training, prediction, layout.learning());
+        KeptInputs.keep(requests.storage().artifacts(), output.uri(), stages);
+        return stages;
     }
 
     private static FlowCutConfig load(Map<String, Object> defaults, SelfTrainRequest request) {
@@ -114,14 +130,9 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     /** Each stage has a folder in the output folder. */
     private Layout ofSelfTraining(Asked asked, StepProgress progress) {
         Location root = asked.output();
-        requireFree(
-                asked,
-                root,
-                Stream.concat(
-                        Stream.of(SelfTrainStage.values()).map(SelfTrainStage::folder),
-                        Stream.of(SelfTrainStage.COPY)));
-        OpenedLabels first =
-                requests.open(asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder())), STAGING, progress);
+        requireFree(asked, root, SelfTrainStage.folders().stream());
+        OpenedLabels first = requests.open(
+                asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder())), RequestedLabels.STAGE, progress);
         return new Layout(root, first, asked.pipeline(), Optional.empty());
     }
 
@@ -134,16 +145,25 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         Location root = asked.output().resolve(OutputNames.LEARNED);
         requireFree(asked, root, Stream.of(OutputNames.MASKS, OutputNames.MASK_TABLE));
         LabelRequest all = asked.labelsInto(asked.output());
-        RequestedLabels labels = new RequestedLabels(all, STAGING, requests.preparation(progress));
+        RequestedLabels labels = new RequestedLabels(all, RequestedLabels.STAGE, requests.preparation(progress));
         LearningInputs.Found found =
                 new LearningInputs(labels, requests.worker()).open(RequestActivitiesImpl.settings(all));
         return new Layout(root, found.given(), found.given().request().config(), Optional.of(found.all()));
     }
 
-    private static Map<String, Object> labelling(PipelineConfig config) {
-        Map<String, Object> settings = ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config));
-        settings.remove("network.backbone");
-        return settings;
+    /** Other videos, corrections or weights make another MLflow run, and so does another version of the method. */
+    private String runKey(String job, Layout layout, TrainingRequest training) {
+        Storage storage = requests.storage();
+        OpenedLabels videos = layout.learning().orElse(layout.first());
+        String state = String.join(
+                "\n",
+                layout.first().request().manifest().sha256(),
+                videos.request().manifest().sha256(),
+                new TreeMap<>(InputState.of(videos, storage)).toString(),
+                InputState.of(training, storage).get(Memos.MODELS),
+                InputState.ofFolder(Location.of(videos.output()).resolve(OutputNames.CHECKED), storage),
+                Integer.toString(PlanVersion.CURRENT));
+        return job + "-" + Sha256.of(state).substring(0, 12);
     }
 
     private static String uri(Location folder) {
@@ -156,9 +176,8 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
 
     /** @param outputs names of the folders in the output folder that are written over */
     private void requireFree(Asked asked, Location root, Stream<String> outputs) {
-        byte[] job = asked.job().getBytes(StandardCharsets.UTF_8);
-        Location owner = root.resolve(OutputNames.SELF_TRAINING);
-        if (asked.request().replace() || Arrays.equals(job, files().read(owner).orElse(new byte[0]))) {
+        byte[] owner = files().read(root.resolve(OutputNames.SELF_TRAINING)).orElse(new byte[0]);
+        if (asked.request().replace() || new String(owner, StandardCharsets.UTF_8).startsWith(asked.job())) {
             return;
         }
         String taken = ": holds the output of another run; name another folder, or give \"replace\": true";
@@ -183,7 +202,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     }
 
     private static PipelineConfig prediction(PipelineConfig first, Location root) {
-        Map<String, Object> settings = labelling(first);
+        Map<String, Object> settings = ConfigLoader.asRequest(first);
         settings.keySet()
                 .removeIf(key ->
                         !RunSettings.holdsForAModel(key) && !(first.prompts().learn() && key.startsWith("prompts.")));
@@ -256,7 +275,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
                 new LabelRequest(List.of(first.output()), folder, Map.of(), Optional.of(name), /* replace= */ true);
         return new RequestedLabels(
                 asked,
-                STAGING,
+                RequestedLabels.STAGE,
                 new Preparation(requests.storage(), first.request().searchAttributes(), progress, note -> {}));
     }
 

@@ -1,6 +1,7 @@
 package io.flowcut.worker.review;
 
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobStatus;
@@ -98,14 +99,17 @@ public final class Learner extends BackgroundTask implements Job.Listener {
         // The job reads run.json, which is gone while the labels are written.
         await(() -> isCancelled() || publisher.isSettled());
         try {
-            Job job = new Job(EmbeddedService::new, setup.pipeline(), this, stop);
+            Job job = new Job(EmbeddedService::new, new RunTracking(Map.of()), this);
             Optional<LearningJob.Learned> learned = isCancelled()
                     ? Optional.empty()
                     : job.run(
                             LearningJob.again(out, labels.start().name()),
                             setup.settings()
                                     .apply(RunSettings.toLearnAgain(labels.storage.files(), labels.output.root())),
-                            out);
+                            out,
+                            Optional.empty(),
+                            setup.pipeline(),
+                            stop);
             publisher.refresh();
             return learned.map(one -> done(one.summary())).orElse(IDLE);
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -12,6 +12,7 @@ import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a job's id does not say: digests of the state of its input files and models, and of the name that a model is registered under. The
  * id names places, and other content may lie there by the time the job is submitted again. Files are looked at, not read.
  */
-final class InputState {
+public final class InputState {
     /** Places that are looked at together; each may be a call to an object store. */
     private static final int AT_A_TIME = 32;
 
@@ -41,13 +43,43 @@ final class InputState {
     }
 
     /** The digests for the request of a labelling, an assembly or a training, by the names of their memos. */
-    static Map<String, String> of(Object request, Storage storage) {
+    public static Map<String, String> of(Object opened, Storage storage) {
+        Object request = opened instanceof OpenedLabels labels ? labels.request() : opened;
         InputState state = new InputState(storage);
         try {
-            return Map.of(Memos.INPUTS, state.ofInputs(request), Memos.MODELS, state.ofModels(request));
+            return Map.of(
+                    Memos.INPUTS,
+                    state.ofInputs(request),
+                    Memos.MODELS,
+                    state.ofModels(request),
+                    Memos.SOURCES,
+                    state.ofSources(request));
         } finally {
             state.threads.shutdownNow();
         }
+    }
+
+    /** A digest of all files below a folder. */
+    public static String ofFolder(Location folder, Storage storage) {
+        InputState state = new InputState(storage);
+        state.threads.shutdown();
+        state.addAllBelow(folder);
+        return state.digest.hex();
+    }
+
+    /** The workers find the videos of a self-training, so only the places that it names are looked at. */
+    private String ofSources(Object request) {
+        if (request instanceof SelfTrainRequest asked) {
+            Stream.concat(
+                            asked.inputs().stream(),
+                            Stream.ofNullable(asked.settings().get("prompts.path"))
+                                    .map(Object::toString))
+                    .map(Location::of)
+                    .filter(place -> !place.equals(Location.of(asked.output())))
+                    .forEach(this::add);
+        }
+        collect();
+        return digest.hex();
     }
 
     private String ofModels(Object request) {

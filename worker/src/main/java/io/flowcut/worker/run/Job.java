@@ -1,15 +1,16 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.runtime.DeviceWatch;
-import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.service.FlowCutWorker;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -17,8 +18,8 @@ import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
-import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.common.Priority;
@@ -27,33 +28,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs a job with a worker in this process. Labelling, assembling and training all go the same way: open the output
- * folder, the service and the store, submit a workflow, work at it and show how far it is, then publish and summarise.
- * What is special about each is said by its {@link Kind}.
- *
- * @param stop ends the run early when it is requested
+ * Starts the public workflow of a job, which then does all the work, and publishes and records it. What is special about each kind of job is said by its {@link Kind}.
  */
-public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listener listener, StopSignal stop) {
-    private static final Logger log = LoggerFactory.getLogger(Job.class);
-    private static final long LOOK_MILLISECONDS = 50;
-    private static final long TICK_NANOSECONDS = TimeUnit.SECONDS.toNanos(1);
+public record Job(Supplier<TemporalService> services, RunTracking tracking, Listener listener) {
 
     /** What is special about a kind of job, whose caller gets a {@code T}. */
     public interface Kind<T> {
         /** Checks what the job needs, and says what the service is asked to do. */
-        Submission<?, T> submission(Opened job);
+        Submission<T> submission(Opened job);
 
         /** The folder that it works in and locks, given the output folder. */
         default String folder(String out) {
@@ -64,35 +54,30 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
     /**
      * What is open while a job runs.
      *
-     * @param staging for outputs that are published when all of them are finished
+     * @param worker the steps of this process; empty where it only submits the job
      * @param notes takes facts that the user should know once
      */
     public record Opened(
             FlowCutConfig config,
             TemporalService service,
-            Steps steps,
-            RunFolder.Staging staging,
+            Optional<Steps> worker,
+            Storage storage,
+            JobOutput output,
+            JobStart start,
+            StepProgress progress,
             Instant started,
             Consumer<String> notes) {
-        Storage storage() {
-            return staging.storage();
-        }
-
-        /** URI of the output folder. */
-        String output() {
-            return staging.folder().root().uri();
-        }
 
         /** The settings of labelling, once it is known that this process has their models. */
         PipelineConfig checkedPipeline() {
             JobClasses.check(config.pipeline(), storage());
-            steps.check().accept(config.pipeline());
+            worker.ifPresent(steps -> steps.check().accept(config.pipeline()));
             return config.pipeline();
         }
 
         Preparation preparation() {
             boolean attributes = service.durable() && new ServiceSetup(service.client()).searchAttributesRegistered();
-            return new Preparation(storage(), attributes, staging.progress(), notes);
+            return new Preparation(storage(), attributes, progress, notes);
         }
     }
 
@@ -100,10 +85,25 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
      * A workflow to be started, and what is done with its result.
      *
      * @param options with its id, and with what Temporal's UI and lists of workflows show of it
-     * @param finish publishes the outputs, unless the workers have written them to their place
+     * @param request the public request
+     * @param opened the same with everything named that this process has looked up
+     * @param overwritten whether another job has written over what an earlier one of this id made
+     * @param result reads what the job has made
      */
-    public record Submission<R, T>(
-            JobKind kind, Object request, WorkflowOptions options, Class<R> result, Function<R, T> finish) {
+    public record Submission<T>(
+            JobKind kind,
+            Object request,
+            Object opened,
+            WorkflowOptions options,
+            boolean overwritten,
+            Function<JobResult, T> result) {
+        /** Two of the workflows take what is opened beside the request, and so do not open that again. */
+        Object[] arguments() {
+            return kind == JobKind.LABELLING || kind == JobKind.TRAINING
+                    ? new Object[] {request, opened}
+                    : new Object[] {request};
+        }
+
         /** The same for the same request. */
         public String id() {
             return options.getWorkflowId();
@@ -118,8 +118,10 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
         /** A fact that the user should know once, or how far work outside the workflow is. Called by any thread. */
         void note(String line);
 
-        /** The workflow that is followed, if a Temporal service keeps it. */
-        default void follows(WorkflowRun workflow) {}
+        /** The same of something that went wrong, which is said also where the user wants quiet. */
+        default void warn(String line) {
+            note(line);
+        }
 
         /** Called about once a second. */
         void progress(JobStatus status);
@@ -128,64 +130,172 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
         void ended();
     }
 
+    /** @param videos 0 where the workers find them */
+    public record Submitted(String id, int videos, Jobs.Submitted state, String output) {}
+
     /**
-     * Runs a job to its end, or until the stop is requested.
+     * Gives a job to the workers of a Temporal service, and leaves it to them.
+     *
+     * @param order which job's steps go first; empty where the user has not said
+     */
+    public Submitted submit(
+            Kind<?> kind, FlowCutConfig config, String out, Optional<Priority> order, Jobs.Existing existing) {
+        Instant started = Instant.now();
+        LocalProgress local = new LocalProgress(listener::note);
+        JobOutput output = new JobOutput(RunFolder.root(out));
+        try (TemporalService service = services.get();
+                Storage storage = new Storage(config.storage().shared());
+                JobStart start = new JobStart(storage, output.place(), service.client(), tracking, listener::note)) {
+            Opened job = new Opened(
+                    config,
+                    service,
+                    Optional.empty(),
+                    storage,
+                    output,
+                    start,
+                    local.progress(),
+                    started,
+                    listener::note);
+            Submission<?> submission = local.during("preparing", () -> kind.submission(job));
+            Jobs.Submitted state = new JobSubmitter(job, submission, order).submit(existing);
+            int videos = submission.opened() instanceof OpenedLabels labels
+                    ? labels.request().videos()
+                    : 0;
+            return new Submitted(submission.id(), videos, state, output.uri());
+        }
+    }
+
+    /**
+     * Runs a job to its end with a worker in this process, or until the stop is requested.
      *
      * @param out output folder, or {@code s3://bucket/prefix}
      * @return empty when it was stopped; what is finished is in the store then
      * @throws FlowCutException with the cause of a failed workflow; earlier output is untouched then
      */
-    public <T> Optional<T> run(Kind<T> kind, FlowCutConfig config, String out) {
+    @SuppressWarnings("try") // On a Temporal service, the folder is unlocked early.
+    public <T> Optional<T> run(
+            Kind<T> kind,
+            FlowCutConfig config,
+            String out,
+            Optional<Priority> order,
+            Pipeline pipeline,
+            StopSignal stop) {
         Instant started = Instant.now();
         LocalProgress local = new LocalProgress(listener::note);
+        JobOutput output = new JobOutput(RunFolder.root(out));
         AtomicReference<@Nullable String> diskFull = new AtomicReference<>();
-        try (RunFolder folder = RunFolder.open(kind.folder(out), config.storage())) {
+        try (RunFolder folder = lock(kind.folder(out), output, config.storage())) {
             listener.opened(folder.local().resolve(OutputNames.OWN));
             // They load while the service starts.
             NativeLibraries.begin();
             try (TemporalService service = services.get();
                     Storage storage =
                             new Storage(service.durable() ? config.storage().shared() : store(config.storage(), out));
-                    RunFolder.Staging staging = folder.stage(storage, local.progress());
+                    JobStart start = new JobStart(storage, output.place(), service.client(), tracking, listener::note);
                     Steps steps = pipeline.open(storage, config);
                     FlowCutWorker worker =
                             new FlowCutWorker(service, storage.artifacts(), config.worker(), steps, diskFull::set)) {
-                Opened opened = new Opened(config, service, steps, staging, started, listener::note);
-                Submission<?, T> submission = local.during("preparing", () -> kind.submission(opened));
-                return work(opened, submission, worker, local, () -> {
+                storage.check(output.place());
+                if (service.durable()) {
+                    // Any worker may publish.
+                    folder.close();
+                } else {
+                    folder.lend();
+                }
+                // Before the folder is claimed, since a cancelled job that still owns it needs a worker to end.
+                worker.start();
+                Opened job = new Opened(
+                        config,
+                        service,
+                        Optional.of(steps),
+                        storage,
+                        output,
+                        start,
+                        local.progress(),
+                        started,
+                        listener::note);
+                Submission<T> submission = local.during("preparing", () -> kind.submission(job));
+                announce(
+                        service,
+                        submission.id(),
+                        new JobSubmitter(job, submission, order).submit(Jobs.Existing.RUN_AGAIN));
+                return work(job, submission, worker, () -> {
                     failIfFull(diskFull.get());
                     failIfDeviceFailed();
+                    start.check();
+                    // Once earlier labels are being replaced, that is finished.
+                    return stop.exitCode().isPresent() && !folder.wasBorrowed();
                 });
             }
         }
     }
 
-    private <R, T> Optional<T> work(
-            Opened job, Submission<R, T> submission, FlowCutWorker worker, LocalProgress local, Runnable check) {
-        worker.start();
-        String id = submission.id();
-        Jobs jobs = new Jobs(job.service().client());
-        Jobs.Submitted state = job.service().durable()
-                ? jobs.submit(submission, job.storage(), Priority.getDefaultInstance(), Jobs.Existing.RUN_AGAIN)
-                : jobs.startOnce(submission);
+    private static RunFolder lock(String folder, JobOutput output, StorageConfig storage) {
+        try {
+            return RunFolder.open(folder, storage);
+        } catch (FolderInUse e) {
+            try (AnyFiles files = new AnyFiles(storage.options(""))) {
+                throw OutputOwnership.claimant(files, output.place())
+                        .map(job -> new FlowCutException(e.type(), e.getMessage() + ": the job " + job, e))
+                        .orElse(e);
+            }
+        }
+    }
+
+    private void announce(TemporalService service, String id, Jobs.Submitted state) {
         if (state == Jobs.Submitted.RUNNING) {
             listener.note("goes on with job " + id + ", which is at work already");
-        } else if (job.service().durable()) {
+        } else if (service.durable()) {
             listener.note("job " + id + "; flowcut status, pause, resume and cancel take this id");
         } else {
             listener.note("embedded Temporal service: the run ends with this process, finished steps stay in the"
                     + " artifact store, and the same command resumes");
         }
-        Optional<R> result = follow(job.service(), id, submission.result(), listener, stop, check);
-        if (result.isEmpty()) {
-            Duration grace = Duration.ofSeconds(job.config().worker().gracePeriod());
-            boolean drained = worker.drain(grace) == FlowCutWorker.Drained.FINISHED;
+    }
+
+    private <T> Optional<T> work(Opened job, Submission<T> submission, FlowCutWorker worker, BooleanSupplier stop) {
+        boolean durable = job.service().durable();
+
+        JobWatch watch = new JobWatch(
+                job.service(),
+                submission.id(),
+                listener,
+                Optional.of(job.start().tracker()));
+        JobResult result =
+                new JobResult(job.service(), job.config(), job.storage().files(), tracking, submission.id(), listener);
+        try {
+            if (watch.await(stop)) {
+                worker.beginToClose();
+                watch.settle();
+                return Optional.of(submission.result().apply(result));
+            }
+        } catch (FlowCutException e) {
+            abandon(job, worker, watch, JobEnd.failed(e));
+            throw e;
+        }
+        boolean drained =
+                worker.drain(Duration.ofSeconds(job.config().worker().gracePeriod())) == FlowCutWorker.Drained.FINISHED;
+        abandon(job, worker, watch, JobEnd.stopped(Instant.now(), "the command was stopped"));
+        if (durable) {
+            listener.warn(
+                    "job " + submission.id()
+                            + " goes on wherever a worker runs; flowcut cancel ends it, and the same command resumes working at it");
+        } else {
             listener.note("stopped" + (drained ? "" : " before all running steps had ended")
                     + "; the same command resumes from what is finished");
         }
-        worker.beginToClose();
-        return result.map(
-                made -> local.during("publishing", () -> submission.finish().apply(made)));
+        return Optional.empty();
+    }
+
+    /** A job on the embedded service ends with this process, so nobody else can record that. */
+    private static void abandon(Opened job, FlowCutWorker worker, JobWatch watch, JobEnd end) {
+        if (job.service().durable()) {
+            watch.settle();
+        } else {
+            worker.close();
+            job.start().abandon(end);
+            watch.deliver();
+        }
     }
 
     private static void failIfDeviceFailed() {
@@ -224,84 +334,5 @@ public record Job(Supplier<TemporalService> services, Pipeline pipeline, Listene
     /** Where the store lies that an output folder has of its own. */
     public static String defaultStore(String out) {
         return RunFolder.root(out) + "/" + OutputNames.ARTIFACTS;
-    }
-
-    /**
-     * Waits for the end of a workflow, or until the stop is requested.
-     *
-     * @param check throws when this process cannot go on
-     * @return empty when the stop was requested first; the workflow is still there then
-     * @throws FlowCutException with the cause of a failed workflow
-     */
-    static <R> Optional<R> follow(
-            TemporalService service, String id, Class<R> type, Listener listener, StopSignal stop, Runnable check) {
-        boolean linked = !service.durable() || link(service, id, listener);
-        // A stub by id alone asks the run that is at work, also after the workflow continued as new.
-        CompletableFuture<R> result =
-                service.client().newUntypedWorkflowStub(id).getResultAsync(type);
-        long next = System.nanoTime();
-        try {
-            while (!result.isDone()) {
-                if (stop.await(0)) {
-                    return Optional.empty();
-                }
-                check.run();
-                if (System.nanoTime() - next >= 0) {
-                    linked = linked || link(service, id, listener);
-                    tell(service, id, listener);
-                    next = System.nanoTime() + TICK_NANOSECONDS;
-                }
-                stop.await(LOOK_MILLISECONDS);
-            }
-            return Optional.of(result.get());
-        } catch (ExecutionException e) {
-            throw failure(e.getCause() == null ? e : e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the workflow runs", e);
-        } finally {
-            listener.ended();
-        }
-    }
-
-    /** Tells the listener of the workflow's run; returns false while the service does not answer. */
-    private static boolean link(TemporalService service, String id, Listener listener) {
-        try {
-            String run = new Jobs(service.client()).describe(id).getExecution().getRunId();
-            listener.follows(new WorkflowRun(service.client().getOptions().getNamespace(), id, run));
-            return true;
-        } catch (FlowCutException e) {
-            log.debug("the run is not known at the moment: {}", e.toString());
-            return false;
-        }
-    }
-
-    private static void tell(TemporalService service, String id, Listener listener) {
-        JobStatus status;
-        try {
-            status = new Jobs(service.client()).status(id);
-        } catch (FlowCutException e) {
-            log.debug("no progress is known at the moment: {}", e.toString());
-            return;
-        }
-        boolean waiting = status.stage().equals(JobStatus.WAITING);
-        if (waiting && !service.durable()) {
-            throw FlowCutException.config(
-                    "no other worker can join this run, which " + status.message() + "; use a newer FlowCut");
-        }
-        if (waiting || status.message().isEmpty()) {
-            listener.progress(status);
-        }
-    }
-
-    /** The exception that a step of the workflow threw; Storage where it has no type of ours. */
-    private static FlowCutException failure(Throwable thrown) {
-        FailureCause cause = FailureCause.of(thrown);
-        for (ErrorType type : ErrorType.values()) {
-            if (type.typeName().equals(cause.type())) {
-                return new FlowCutException(type, cause.message(), thrown);
-            }
-        }
-        return new FlowCutException(ErrorType.STORAGE, cause.type() + ": " + cause.message(), thrown);
     }
 }

@@ -2,24 +2,31 @@ package io.flowcut.worker.run;
 
 import java.util.stream.Stream;
 
-/** Kinds of jobs, by the types of their workflows: the one that commands start, and the one for other applications. */
+/** Kinds of jobs, by the types of their workflows. */
 public enum JobKind {
-    LABELLING("DatasetWorkflow", "LabelVideos"),
-    ASSEMBLING("AssemblyWorkflow", "AssembleDataset"),
-    TRAINING("TrainingWorkflow", "TrainModel"),
-    SELF_TRAINING("SelfTrain", "SelfTrain");
+    LABELLING("label", "LabelVideos", "DatasetWorkflow"),
+    ASSEMBLING("assemble", "AssembleDataset", "AssemblyWorkflow"),
+    TRAINING("train", "TrainModel", "TrainingWorkflow"),
+    SELF_TRAINING("self-train", "SelfTrain", "SelfTrain");
 
-    final String command;
-    final String request;
+    /** What its MLflow runs are called. */
+    final String verb;
 
-    JobKind(String command, String request) {
-        this.command = command;
-        this.request = request;
+    /** The public workflow, which commands and applications start. */
+    final String workflow;
+
+    /** The workflow that the commands of 0.5.0 and earlier started. */
+    final String released;
+
+    JobKind(String verb, String workflow, String released) {
+        this.verb = verb;
+        this.workflow = workflow;
+        this.released = released;
     }
 
     static JobKind of(String workflowType) {
         return Stream.of(values())
-                .filter(kind -> workflowType.equals(kind.command) || workflowType.equals(kind.request))
+                .filter(kind -> workflowType.equals(kind.workflow) || workflowType.equals(kind.released))
                 .findFirst()
                 .orElse(ASSEMBLING);
     }

@@ -16,6 +16,7 @@ import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrain;
+import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.assembly.AssemblyWorkflow;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -24,12 +25,13 @@ import io.flowcut.workflows.dataset.FailureReport;
 import io.flowcut.workflows.dataset.RunningVideo;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
+import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingProgress;
-import io.flowcut.workflows.training.TrainingResult;
 import io.flowcut.workflows.training.TrainingWorkflow;
 import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.upgrade.NewerWorker;
@@ -96,9 +98,9 @@ final class JobObserver {
         return switch (execution.getStatus()) {
             case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running(ask);
             case WORKFLOW_EXECUTION_STATUS_COMPLETED -> status("done", "", readResult());
-            case WORKFLOW_EXECUTION_STATUS_CANCELED -> status("cancelled", "", "");
-            case WORKFLOW_EXECUTION_STATUS_TERMINATED -> status("terminated", "", "");
-            default -> status("failed", "", failure());
+            case WORKFLOW_EXECUTION_STATUS_CANCELED -> unfinished("cancelled", "");
+            case WORKFLOW_EXECUTION_STATUS_TERMINATED -> unfinished("terminated", "");
+            default -> unfinished("failed", JobEnd.failure(client, execution));
         };
     }
 
@@ -134,12 +136,25 @@ final class JobObserver {
                 case SELF_TRAINING -> selfTraining();
             };
         } catch (WorkflowException | StatusRuntimeException e) {
-            try {
-                countWithoutWorkers(execution);
-            } catch (WorkflowException | StatusRuntimeException | DataConverterException unreadable) {
-                LOG.debug("the history of {} cannot be read", id, unreadable);
-            }
+            countFromHistory();
             return status("running", "", JobStatus.NO_WORKER);
+        }
+    }
+
+    /** A job that has ended without a result still shows how far it came. */
+    private JobStatus unfinished(String state, String message) {
+        countFromHistory();
+        if (videos != null) {
+            videos = new Videos(videos.done(), videos.total(), videos.failed(), videos.failures(), List.of());
+        }
+        return status(state, "", message);
+    }
+
+    private void countFromHistory() {
+        try {
+            countWithoutWorkers(execution);
+        } catch (WorkflowException | StatusRuntimeException | DataConverterException unreadable) {
+            LOG.debug("the history of {} cannot be read", id, unreadable);
         }
     }
 
@@ -154,6 +169,8 @@ final class JobObserver {
                 workflow.getRawDescription().getPendingChildrenList().stream()
                         .findFirst()
                         .flatMap(child -> describe(child.getWorkflowId()))
+                        .or(() -> describe(SelfTrainStage.LABEL.workflowId(id))
+                                .filter(labels -> !labels.getStartTime().isBefore(workflow.getStartTime())))
                         .ifPresent(this::countWithoutWorkers);
             case ASSEMBLING -> {}
         }
@@ -388,28 +405,37 @@ final class JobObserver {
     private String readResult() {
         String type = execution.getWorkflowType();
         try {
-            if (type.equals(JobKind.LABELLING.command)) {
-                DatasetResult result = result(DatasetResult.class);
-                gpu = gpu(GpuUse.of(result.stats(), new Jobs(client).request(id).config()), 1, 1);
+            if (JobKind.of(type) == JobKind.LABELLING) {
+                StagedLabels labels = new JobHistory(client, execution).labels();
+                DatasetResult result = labels.result();
+                gpu = gpu(GpuUse.of(result.stats(), labels.opened().request().config()), 1, 1);
                 labelled(result.frames(), result.videos(), result.failedVideos(), result.failures());
-            } else if (type.equals(JobKind.LABELLING.request)) {
-                LabelResult result = result(LabelResult.class);
+            } else if (type.equals(JobKind.SELF_TRAINING.workflow)) {
+                SelfTrainResult stages = result(SelfTrainResult.class);
+                LabelResult result =
+                        stages.labels().counts().skippedVideos() > 0 ? stages.labels() : stages.predicted();
+                training = new Training(
+                        0,
+                        0,
+                        -1,
+                        stages.training().ap50().orElse(-1.0),
+                        stages.runUrl().orElse(""));
                 int skipped = result.counts().skippedVideos();
                 labelled(result.counts().frames(), result.counts().videos() + skipped, skipped, result.failures());
-            } else if (type.equals(JobKind.TRAINING.command)) {
-                TrainingResult result = result(TrainingResult.class);
-                RoundResult best = result.bestRound();
+            } else if (JobKind.of(type) == JobKind.TRAINING) {
+                PublishRequest result = new JobHistory(client, execution).model();
+                RoundResult best = result.rounds().get(result.best() - 1);
                 Optional<Validation> metrics = best.model().validation();
                 count("steps", best.steps(), best.steps(), perSecond(best.report()));
-                training = training(best.round(), result.rounds().size(), best.report(), metrics, result.runUrl());
-            } else if (type.equals(JobKind.TRAINING.request)) {
-                TrainResult result = result(TrainResult.class);
-                String runUrl = result.runUrl().orElse("");
-                double ap50 = result.ap50().orElse(-1.0);
-                training = new Training(result.round(), result.round(), -1, ap50, runUrl);
+                training = training(
+                        best.round(),
+                        result.rounds().size(),
+                        best.report(),
+                        metrics,
+                        result(TrainResult.class).runUrl());
             }
             return "";
-        } catch (WorkflowException e) {
+        } catch (WorkflowException | DataConverterException e) {
             // Encrypted with a key that is not here, most likely: the other jobs of a list can be shown all the same.
             return "its result cannot be read: " + FailureCause.of(e).message();
         }
@@ -422,16 +448,6 @@ final class JobObserver {
 
     private <T> T result(Class<T> type) {
         return client.newUntypedWorkflowStub(id).getResult(type);
-    }
-
-    /** Why the job failed, in one line. */
-    private String failure() {
-        try {
-            result(Object.class);
-            return "";
-        } catch (WorkflowException e) {
-            return FailureCause.of(e).message();
-        }
     }
 
     /** Seconds since the start, or from start to end. */

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /**
- * The folder that a job's workers write to. A folder belongs to one job: its id lies in {@code .flowcut/job}, and labels of
- * anything else are not written over.
+ * The folder that a job's workers write to. The id of the last one lies in {@code .flowcut/job}, and another job
+ * replaces its labels only on request. {@link OutputOwnership} keeps two jobs from writing at once.
  */
 public record JobOutput(Location place) {
     /** What a job does about the labels of another run in its folder. */
@@ -57,6 +57,15 @@ public record JobOutput(Location place) {
         return files.stat(new PackedFolder(files, place).labelFile()).isPresent();
     }
 
+    /** @throws FlowCutException of type BadInput that names the job, where the first labels of this folder are still being made */
+    public void requirePublished(FileSystem files) {
+        if (files.isFolder(place) && !hasLabels(files)) {
+            OutputOwnership.claimant(files, place).ifPresent(job -> {
+                throw FlowCutException.badInput(place, "has no labels yet, since the job " + job + " has not finished");
+            });
+        }
+    }
+
     /**
      * Looks whether a job may write to the folder.
      *
@@ -77,15 +86,16 @@ public record JobOutput(Location place) {
                 .map(config -> request.of(request.manifest(), request.videos(), config))
                 .anyMatch(one -> owner.equals(WorkflowIds.dataset(one))
                         || RunManifest.all(storage.artifacts()).stream()
-                                .anyMatch(run -> owner.equals(WorkflowIds.dataset(one.to(run.name(), run.output())))));
+                                .anyMatch(run -> owner.equals(WorkflowIds.dataset(
+                                        one.to(run.name(), of(run.output()).uri())))));
     }
 
     /** From now on the folder is that of a job. */
-    void claim(FileSystem files, String job) {
+    void mark(FileSystem files, String job) {
         files.write(place.resolve(OutputNames.JOB), out -> out.write((job + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
-    private String owner(FileSystem files) {
+    String owner(FileSystem files) {
         return new String(files.read(place.resolve(OutputNames.JOB)).orElse(new byte[0]), StandardCharsets.UTF_8)
                 .strip();
     }

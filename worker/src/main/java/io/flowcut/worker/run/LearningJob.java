@@ -1,34 +1,28 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.api.SelfTrainResult;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Learns a model from a few labelled frames and labels videos with it, by the workflow of a self-training. The command holds the lock of the folder of the
  * stages, and not that of the output, so a review of it can go on.
  *
  * @param inputs as for {@link LabelJob}; the output folder alone stands for the videos that were labelled into it
+ * @param replace whether the outputs of another request may be written over
  */
-public record LearningJob(List<String> inputs, String name, String out) implements Job.Kind<LearningJob.Learned> {
+public record LearningJob(List<String> inputs, String name, String out, boolean replace)
+        implements Job.Kind<LearningJob.Learned> {
 
     /** @param summary run.json of the model's labels */
-    public record Learned(SelfTrainResult result, RunSummary summary, String report) {
-        static Learned read(SelfTrainResult result, FileSystem files, Location labels) {
-            RunSummary summary = CorrectedOutput.summary(files, labels, RunSummary.class);
-            return new Learned(
-                    result, summary, labels.resolve(OutputNames.REPORT).toString());
-        }
-    }
+    public record Learned(SelfTrainResult result, RunSummary summary, String report) {}
 
     /** The next round for an output folder, from its corrections. Its settings need {@code prompts.learn}. */
     public static LearningJob again(String out, String name) {
-        return new LearningJob(List.of(out), name, out);
+        return new LearningJob(List.of(out), name, out, /* replace= */ true);
     }
 
     @Override
@@ -37,11 +31,9 @@ public record LearningJob(List<String> inputs, String name, String out) implemen
     }
 
     @Override
-    public Job.Submission<?, Learned> submission(Job.Opened job) {
+    public Job.Submission<Learned> submission(Job.Opened job) {
         job.checkedPipeline();
-        Location root = RunFolder.root(out);
-        Function<SelfTrainResult, Learned> finish =
-                result -> Learned.read(result, job.storage().files(), root);
-        return Submissions.selfTraining(job.config(), inputs, out, name, Optional.empty(), /* replace= */ true, finish);
+
+        return Submissions.selfTraining(job.config(), inputs, out, name, Optional.empty(), replace, JobResult::learned);
     }
 }

@@ -57,6 +57,12 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
         return request;
     }
 
+    /** Writes to the store again what {@link #request} wrote there for the same inputs, and nothing to the output folder. */
+    public void restore(List<String> inputs, PipelineConfig config, String output) {
+        KnownVideos known = new StoredLabels(storage).videos(Location.of(output));
+        request("", withPrompts(resolve(inputs, config, known), config).videos(), config, output);
+    }
+
     /** The request for videos that were found. */
     DatasetRequest request(String name, List<VideoSource> videos, PipelineConfig config, String output) {
         PipelineConfig withClasses = JobClasses.read(config, storage);

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,11 +45,11 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
     public record Previewed(LabelJob.Labelled sample, int videos, long frames, boolean exact, double seconds) {}
 
     @Override
-    public Job.Submission<?, Previewed> submission(Job.Opened job) {
+    public Job.Submission<Previewed> submission(Job.Opened job) {
         PipelineConfig config = job.checkedPipeline();
         Preparation preparation = job.preparation();
         FileSystem files = job.storage().files();
-        Location output = job.staging().folder().root();
+        Location output = job.output().place();
         Preparation.Found found =
                 preparation.withPrompts(preparation.resolve(whole.inputs(), config, new KnownVideos()), config);
         found.keepSummaries(files, output);
@@ -86,11 +87,13 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         }
         Instant submitted = Instant.now();
         DatasetRequest request =
-                preparation.request(whole.name(), chosen, config, job.staging().uri());
-        return Submissions.labelling(request, result -> {
-            double seconds = Duration.between(submitted, Instant.now()).toMillis() / 1e3;
-            double estimate = seconds * frames / result.frames();
-            return new Previewed(whole.publish(job, result), all.size(), frames, all.size() <= COUNTED, estimate);
+                preparation.request(whole.name(), chosen, config, job.output().uri());
+        return Submissions.labelling(job, whole.untracked(), request, result -> {
+            LabelJob.Labelled sample = result.labelled(Optional.empty());
+            double seconds = sample.summary().seconds()
+                    - Duration.between(job.started(), submitted).toMillis() / 1e3;
+            double estimate = seconds * frames / sample.summary().counts().frames();
+            return new Previewed(sample, all.size(), frames, all.size() <= COUNTED, estimate);
         });
     }
 

@@ -57,7 +57,13 @@ final class RecordedVideos {
         }
         var signal = event.getWorkflowExecutionSignaledEventAttributes();
         if (signal.getSignalName().equals(VideoWorkflow.ENDED_SIGNAL)) {
-            values(signal.getInput()).map(VideoEnd::fromJson).forEach(end -> ends.put(end.videoId(), end));
+            values(signal.getInput())
+                    .map(VideoEnd::fromJson)
+                    // A job that ends cancels its videos, which have neither finished nor failed.
+                    .filter(end -> end.failure()
+                            .filter(cause -> cause.type().equals("Cancelled"))
+                            .isEmpty())
+                    .forEach(end -> ends.put(end.videoId(), end));
         }
     }
 

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
@@ -23,13 +24,16 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Labels that a workflow was asked for by {@link LabelRequest}. Nobody waits for them with an open folder, as {@link Job} does:
- * each step opens what it needs. They grow in a staging folder, so that a run every night leaves the labels of the night
+ * Labels that a workflow was asked for by {@link LabelRequest}.
+ * Each step opens what it needs. They grow in a staging folder, so that a run every night leaves the labels of the night
  * before as they were until its own are finished.
  *
- * @param run names the staging folder
+ * @param run names the staging folder of a stage; empty for a job of its own
  */
 public record RequestedLabels(LabelRequest asked, String run, Preparation preparation) {
+    /** The same for every stage of a self-training, so that the next run clears what a killed one has staged. */
+    public static final String STAGE = "self-training";
+
     /**
      * Finds the videos, and looks whether the output folder is free.
      *
@@ -70,9 +74,10 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         JobOutput output = output();
         preparation.storage().check(output.place());
         LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
-        String staging =
-                output.place().resolve(OutputNames.STAGING).resolve(run).uri();
-        DatasetRequest found = request.apply(job, staging);
+        Location staging = run.isEmpty()
+                ? StagingFolder.in(output.place(), /* masksInPlace= */ false)
+                : output.place().resolve(OutputNames.STAGING).resolve(run);
+        DatasetRequest found = request.apply(job, staging.uri());
         return new OpenedLabels(found, output.uri(), WorkflowIds.dataset(asGiven(pipeline, found)), started);
     }
 
@@ -91,12 +96,14 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
             StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
         OpenedLabels opened = labels.opened();
         DatasetRequest request = opened.request();
-        try (RunFolder folder = RunFolder.open(opened.output(), config.storage());
+        try (RunFolder folder = RunFolder.openForStep(opened.output(), config.storage());
                 RunFolder.Staging staging = folder.stage(storage, progress)) {
             staging.keep(Location.of(request.output()).name());
-            JobOutput.of(opened.output()).claim(storage.files(), opened.job());
+            JobOutput.of(opened.output()).mark(storage.files(), opened.job());
             staging.publish(labels.result());
-            if (config.storage().uri().isBlank() && !request.config().prompts().learn()) {
+            if (Location.of(request.output()).name().equals(STAGE)
+                    && config.storage().uri().isBlank()
+                    && !request.config().prompts().learn()) {
                 // Only the worker inside flowcut self-train gets a request without a shared store.
                 storage.files().write(folder.root().resolve(OutputNames.STORE_ABOVE), out -> {});
             }
@@ -114,7 +121,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     public static void discard(OpenedLabels opened, Storage storage, FlowCutConfig config) {
         Location staging = Location.of(opened.request().output());
         if (storage.files().isFolder(staging)) {
-            try (RunFolder locked = RunFolder.open(opened.output(), config.storage())) {
+            try (RunFolder locked = RunFolder.openForStep(opened.output(), config.storage())) {
                 // Without this file, no later attempt takes the masks that are left for all of them.
                 storage.files().delete(new PackedFolder(storage.files(), staging).labelFile());
                 storage.files().deleteAll(staging);

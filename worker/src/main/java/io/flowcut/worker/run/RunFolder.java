@@ -1,5 +1,7 @@
 package io.flowcut.worker.run;
 
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -10,10 +12,12 @@ import io.flowcut.activities.label.WrittenMasks;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.output.packed.PackedManifest;
+import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,13 +31,18 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,12 +62,16 @@ final class RunFolder implements AutoCloseable {
     /** Closing any channel of a file releases the process's lock on it. So a file that is locked here is not opened again. */
     private static final Map<Path, FileChannel> LOCKS = new HashMap<>();
 
+    /** The folders whose lock a command holds for its own worker. */
+    private static final Map<Location, RunFolder> LENT = new ConcurrentHashMap<>();
+
     private final Location root;
     private final Path local;
-    private final FileChannel lock;
+    private final Closeable lock;
+    private volatile boolean borrowed;
 
     /** @param local the folder on this machine that run.json and report.html can be read from */
-    private RunFolder(Location root, Path local, FileChannel lock) {
+    private RunFolder(Location root, Path local, Closeable lock) {
         this.root = root;
         this.local = local;
         this.lock = lock;
@@ -90,6 +103,26 @@ final class RunFolder implements AutoCloseable {
         } catch (IOException e) {
             throw FlowCutException.storage(out, "cannot be written: " + e.getMessage(), e);
         }
+    }
+
+    /** Lets the steps that this process runs into the folder, while a review or an import still has to wait. */
+    void lend() {
+        LENT.put(root, this);
+    }
+
+    /** Whether a step has begun to publish or to discard labels. */
+    boolean wasBorrowed() {
+        return borrowed;
+    }
+
+    /** Opens the folder for a step of the job that owns it. */
+    static RunFolder openForStep(String out, StorageConfig config) {
+        RunFolder lent = LENT.get(root(out));
+        if (lent == null) {
+            return open(out, config);
+        }
+        lent.borrowed = true;
+        return new RunFolder(lent.root, lent.local, () -> {});
     }
 
     /** Where the outputs lie. */
@@ -203,12 +236,7 @@ final class RunFolder implements AutoCloseable {
             return place.uri();
         }
 
-        /**
-         * Gives the run a staging folder of its own that outlives this process until its outputs are published: the run goes
-         * on without it. Called once, before anything is staged.
-         *
-         * @param name same for the same request
-         */
+        /** Takes the folder that a job has staged its outputs in. That stays until they are published. */
         void keep(String name) {
             place = all.resolve(name);
             kept = true;
@@ -247,13 +275,41 @@ final class RunFolder implements AutoCloseable {
          * @throws FlowCutException of type Storage unless the published files are those of the result
          */
         void publish(DatasetResult result) {
-            publish(List.of(OutputNames.MASKS), result);
+            Set<String> labelled = isStaged(OutputNames.ANNOTATIONS) ? videosBesideForeignMasks() : Set.of();
+            if (labelled.isEmpty()) {
+                publish(List.of(OutputNames.MASKS), result);
+            } else {
+                Set<String> now = Streams.stream(new Outcomes(storage.artifacts()).labelled(result.outcomes()))
+                        .map(VideoResult::videoId)
+                        .collect(Collectors.toCollection(TreeSet::new));
+                publish(masksOf(now), masksOf(Sets.difference(labelled, now)), result);
+            }
             // What an unfinished import would go on from is replaced.
             files.delete(root.resolve(OutputNames.IMPORT));
         }
 
+        /** All videos that were ever labelled here, if {@code masks/} also holds something of the user's own. Otherwise it is replaced as a whole. */
+        private Set<String> videosBesideForeignMasks() {
+            Set<String> present = new HashSet<>();
+            files.list(
+                    root.resolve(OutputNames.MASKS),
+                    entry -> present.add(entry.location().name()));
+            return KnownVideos.read(files, root)
+                    .map(KnownVideos::ids)
+                    .filter(ids -> !ids.containsAll(present))
+                    .orElse(Set.of());
+        }
+
+        private static List<String> masksOf(Set<String> videos) {
+            return videos.stream().map(id -> OutputNames.MASKS + "/" + id).toList();
+        }
+
         /** The same where only some folders of masks are staged. */
         void publish(List<String> masks, DatasetResult result) {
+            publish(masks, List.of(), result);
+        }
+
+        private void publish(List<String> masks, List<String> outdated, DatasetResult result) {
             // annotations.json leaves the staging folder last, and nothing else there is deleted before: without it,
             // all is at its place.
             if (isStaged(OutputNames.ANNOTATIONS)) {
@@ -261,6 +317,7 @@ final class RunFolder implements AutoCloseable {
                 files.delete(root.resolve(OutputNames.SUMMARY));
                 Moves moves = new Moves(progress);
                 masks.forEach(folder -> files.replaceFolder(place.resolve(folder), root.resolve(folder), moves));
+                outdated.forEach(folder -> files.deleteAll(root.resolve(folder)));
                 if (isStaged(OutputNames.SEGMENTS)) {
                     files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
                 }
@@ -366,6 +423,7 @@ final class RunFolder implements AutoCloseable {
     /** Lets other runs in. */
     @Override
     public void close() {
+        LENT.remove(root, this);
         try {
             lock.close();
         } catch (IOException e) {

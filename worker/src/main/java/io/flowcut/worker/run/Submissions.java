@@ -1,13 +1,19 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.AssembleRequest;
+import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.config.AssemblyConfig;
@@ -15,8 +21,8 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.TrainingResult;
 import io.temporal.client.WorkflowOptions;
@@ -31,15 +37,43 @@ import java.util.stream.Collectors;
 
 /** What the service is asked to do for each kind of job, and what Temporal's UI shows of it. */
 public final class Submissions {
+    private static final int MOST_NAMED = 500;
+
     private Submissions() {}
 
-    /** @param finish brings the labels to their place, or summarises them there */
-    static <T> Job.Submission<DatasetResult, T> labelling(DatasetRequest request, Function<DatasetResult, T> finish) {
+    /** @param request the videos that this process has found, so that a wrong input is refused at once, and the job's id follows from them */
+    static <T> Job.Submission<T> labelling(
+            Job.Opened job, LabelJob asked, DatasetRequest request, Function<JobResult, T> result) {
+        String id = WorkflowIds.dataset(request);
+        JobOutput output = job.output();
+        FileSystem files = job.storage().files();
+        boolean replace = asked.others() == JobOutput.OtherLabels.REPLACE;
+        boolean overwritten = job.service().durable() && replace && !output.isOf(files, id);
+        if (job.service().durable()) {
+            output.mark(files, id);
+        }
+        boolean masksInPlace =
+                output.place().path().isEmpty() && !request.config().dataset().packed() && !output.hasLabels(files);
+        String staging = StagingFolder.in(output.place(), masksInPlace).uri();
+        OpenedLabels opened = new OpenedLabels(
+                request.to(request.name(), staging),
+                output.uri(),
+                id,
+                job.started().toEpochMilli(),
+                !asked.tracked());
+        // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
+        // for them.
+        List<String> inputs = asked.inputs().size() > MOST_NAMED
+                ? List.of(request.manifest().uri())
+                : asked.inputs().stream().map(Submissions::absolute).toList();
+        Map<String, Object> settings =
+                forAllWorkers(ConfigLoader.asRequest(job.config().pipeline()), job.config());
+        LabelRequest given = new LabelRequest(inputs, output.uri(), settings, Optional.of(request.name()), replace);
         String action = "Label " + Markdown.count(request.videos(), "video") + " as";
         String method = "Method: " + Markdown.longCode(request.config().labelledBy());
         Map<String, Object> memo = Map.of("dataset", request.name(), "videos", request.videos());
-        WorkflowOptions shown = shown(WorkflowIds.dataset(request), action, request.name(), method, memo);
-        return new Job.Submission<>(JobKind.LABELLING, request, shown, DatasetResult.class, finish);
+        WorkflowOptions shown = shown(id, action, request.name(), method, memo);
+        return new Job.Submission<>(JobKind.LABELLING, given, opened, shown, overwritten, result);
     }
 
     /**
@@ -61,11 +95,22 @@ public final class Submissions {
             if (!config.copy().isEmpty()) {
                 config = Settings.with(config, Map.of("copy", uri(config.copy(), Files::isDirectory, missing)));
             }
-            AssemblyRequest request = new AssemblyRequest(name, uris, config, job.output());
+            AssemblyRequest request =
+                    new AssemblyRequest(name, uris, config, job.output().uri());
             String id = WorkflowIds.assembly(request);
-            WorkflowOptions shown =
-                    shown(id, "Assemble the training dataset", name, output(job.output()), Map.of("dataset", name));
-            return new Job.Submission<>(JobKind.ASSEMBLING, request, shown, AssemblyResult.class, made -> made);
+            WorkflowOptions shown = shown(
+                    id,
+                    "Assemble the training dataset",
+                    name,
+                    output(job.output().uri()),
+                    Map.of("dataset", name));
+            AssembleRequest given = new AssembleRequest(
+                    uris,
+                    request.output(),
+                    ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config)),
+                    Optional.of(name));
+            return new Job.Submission<>(
+                    JobKind.ASSEMBLING, given, request, shown, /* overwritten= */ false, JobResult::assembled);
         };
     }
 
@@ -80,14 +125,22 @@ public final class Submissions {
             String uri = uri(dataset, folder -> Files.isRegularFile(folder.resolve("dataset.json")), missing);
             boolean attributes = job.preparation().attributes();
             TrainingRequest request = new TrainingRequest(
-                    name, uri, job.output(), job.config().training(), model, attributes, Optional.empty());
+                    name, uri, job.output().uri(), job.config().training(), model, attributes, Optional.empty());
             String id = WorkflowIds.training(request);
-            WorkflowOptions shown = shown(id, "Train the model", name, output(job.output()), Map.of("training", name));
-            return new Job.Submission<>(JobKind.TRAINING, request, shown, TrainingResult.class, made -> made);
+            WorkflowOptions shown =
+                    shown(id, "Train the model", name, output(job.output().uri()), Map.of("training", name));
+            TrainRequest given = new TrainRequest(
+                    uri,
+                    request.output(),
+                    ConfigLoader.asRequest(Settings.with(FlowCutConfig.DEFAULT, Map.of("training", request.config()))),
+                    Optional.of(name),
+                    model);
+            return new Job.Submission<>(
+                    JobKind.TRAINING, given, request, shown, /* overwritten= */ false, JobResult::trained);
         };
     }
 
-    /** Labels videos, trains a model on the labels, and labels the videos again with it, by the workflow that other applications start. */
+    /** Labels videos, trains a model on the labels, and labels the videos again with it. */
     public static Job.Kind<SelfTrainResult> selfTraining(List<String> inputs, String name, Optional<String> model) {
         return job -> {
             job.checkedPipeline();
@@ -100,32 +153,32 @@ public final class Submissions {
                                 job.config().models().open(),
                                 job.storage().files());
             }
-            return selfTraining(job.config(), inputs, job.output(), name, model, /* replace= */ true, made -> made);
+            return selfTraining(
+                    job.config(), inputs, job.output().uri(), name, model, /* replace= */ true, JobResult::selfTrained);
         };
     }
 
     /** @param replace whether the outputs of another request may be written over */
-    public static <T> Job.Submission<SelfTrainResult, T> selfTraining(
+    static <T> Job.Submission<T> selfTraining(
             FlowCutConfig config,
             List<String> inputs,
             String output,
             String name,
             Optional<String> model,
             boolean replace,
-            Function<SelfTrainResult, T> finish) {
-        Map<String, Object> settings = forAllWorkers(config);
+            Function<JobResult, T> result) {
+        Map<String, Object> settings = forAllWorkers(SelfTrainSettings.asRequest(config), config);
         List<String> places = inputs.stream().map(Submissions::absolute).toList();
         String out = new JobOutput(RunFolder.root(output)).uri();
         SelfTrainRequest request = new SelfTrainRequest(places, out, settings, Optional.of(name), model, replace);
         String id = WorkflowIds.selfTraining(name, places, out, settings);
         String action = config.pipeline().prompts().learn() ? "Learn and label" : "Self-train";
         WorkflowOptions shown = shown(id, action, name, output(out), Map.of("dataset", name));
-        return new Job.Submission<>(JobKind.SELF_TRAINING, request, shown, SelfTrainResult.class, finish);
+        return new Job.Submission<>(JobKind.SELF_TRAINING, request, request, shown, /* overwritten= */ false, result);
     }
 
     /** The settings of a request, which names places as every worker finds them. */
-    private static Map<String, Object> forAllWorkers(FlowCutConfig config) {
-        Map<String, Object> settings = SelfTrainSettings.asRequest(config);
+    private static Map<String, Object> forAllWorkers(Map<String, Object> settings, FlowCutConfig config) {
         for (String key : List.of("footage.region", "footage.ignore")) {
             settings.computeIfPresent(
                     key,

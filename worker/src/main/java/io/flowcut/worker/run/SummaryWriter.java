@@ -116,7 +116,7 @@ final class SummaryWriter {
         writeWithoutReport(result, summary);
         // Videos are read from the store, which will be closed.
         return new LabelJob.Labelled(
-                summary.listing(1), folder.resolve(OutputNames.REPORT).toString(), folder);
+                summary.listing(1), folder.resolve(OutputNames.REPORT).toString(), folder, Optional.empty());
     }
 
     /** Writes run.json alone, and which run in the store the labels are of; the report takes longer than the labels. */

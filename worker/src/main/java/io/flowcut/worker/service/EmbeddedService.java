@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * artifacts stay, and the same request on a new service finds them.
  */
 public final class EmbeddedService implements TemporalService {
+    private static final String IDENTITY = "flowcut-embedded";
+
     /** How long the history of a run is kept that has continued as new. */
     private static final Duration RETENTION = Duration.ofSeconds(30);
 
@@ -39,10 +41,15 @@ public final class EmbeddedService implements TemporalService {
                 .setGrpcClientInterceptors(List.of(new CancellationGuard()))
                 .setRpcQueryTimeout(Duration.ofSeconds(30))
                 .build());
-        var options = WorkflowClientOptions.newBuilder().setIdentity("flowcut-embedded");
+        var options = WorkflowClientOptions.newBuilder().setIdentity(IDENTITY);
         client = WorkflowClient.newInstance(stubs, options.build());
         long period = RETENTION.toSeconds();
         Future<?> unused = trimming.scheduleWithFixedDelay(this::trim, period, period, TimeUnit.SECONDS);
+    }
+
+    /** Whether a client is that of such a service. */
+    public static boolean serves(WorkflowClient client) {
+        return IDENTITY.equals(client.getOptions().getIdentity());
     }
 
     private void trim() {

@@ -10,6 +10,8 @@ import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
+import io.flowcut.workflows.tracking.TrackJobActivities;
+import io.flowcut.workflows.tracking.TrackJobImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.Capacity;
@@ -148,7 +150,8 @@ final class QueueWorkers extends AroundActivities {
                         LabelVideosImpl.class,
                         AssembleDatasetImpl.class,
                         TrainModelImpl.class,
-                        SelfTrainImpl.class);
+                        SelfTrainImpl.class,
+                        TrackJobImpl.class);
             }
         }
         if (polled.contains(WorkerQueue.GPU) || polled.contains(WorkerQueue.ONDEMAND)) {
@@ -217,6 +220,10 @@ final class QueueWorkers extends AroundActivities {
     @Override
     protected ActivityOutput around(
             ActivityExecutionContext context, Object[] arguments, Supplier<ActivityOutput> activity) {
+        if (context.getInfo().getActivityType().equals(TrackJobActivities.CHECK)) {
+            // It goes on while a job is paused, and would keep a worker from ever being idle.
+            return activity.get();
+        }
         String queue = context.getInfo().getActivityTaskQueue();
         // No step on the same host follows one of the CPU queue.
         boolean chunk = !queue.equals(TaskQueues.CPU) && !queue.equals(TaskQueues.TRAINING);

@@ -332,7 +332,11 @@ class ReleasedOutputTest extends CommandTest {
 
     /** The models of these releases are too large for the repository, so each release itself trains one. */
     @ParameterizedTest
-    @CsvSource({"OLDEST, 913ce73d, blue red crate", "EARLIER_PLAN, 31aa8f7f, red blue crate", "LAST, 31aa8f7f, red blue crate"})
+    @CsvSource({
+        "OLDEST, 913ce73d, blue red crate",
+        "EARLIER_PLAN, 31aa8f7f, red blue crate",
+        "LAST, 31aa8f7f, red blue crate"
+    })
     void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
         unpackRelease(commit);
         List<String> train = List.of(briefTraining());

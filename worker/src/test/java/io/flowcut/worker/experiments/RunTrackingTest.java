@@ -29,9 +29,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RunTrackingTest {
+public class RunTrackingTest {
     private static final String DIGEST = "0".repeat(64);
-    static final RunSummary SUMMARY = new RunSummary(
+    public static final RunSummary SUMMARY = new RunSummary(
             RunSummary.FORMAT_VERSION,
             "my videos",
             "done",
@@ -81,8 +81,8 @@ class RunTrackingTest {
                 .hasEntrySatisfying(
                         "mlflow.note.content", text -> assertThat(text).contains("3 tracks", out.toString()));
         assertThat(((MetricsLogged) events.get(2).event()).points())
-                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 13))
-                .contains(new MetricPoint("framesPerTrack", 20, 1795478412500L, 13))
+                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 14))
+                .contains(new MetricPoint("framesPerTrack", 20, 1795478412500L, 14))
                 .noneMatch(point -> point.key().equals("steps/flow/reused"));
     }
 

@@ -6,6 +6,8 @@ import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -47,11 +49,14 @@ class JobProgressTest {
                         Optional.empty(),
                         List.of("features.model=motion", "storage.scratch=" + folder.resolve("scratch")));
 
-        new Job(EmbeddedService::new, new HalfWay(), new Display(), new StopSignal())
+        new Job(EmbeddedService::new, new RunTracking(Map.of()), new Display())
                 .run(
                         new LabelJob(List.of(clip.toString()), "t"),
                         config,
-                        folder.resolve("out").toString());
+                        folder.resolve("out").toString(),
+                        Optional.empty(),
+                        new RequestPipeline(new HalfWay(), Map.of()),
+                        new StopSignal());
 
         // Flow is the first third, and objects are the second.
         assertThat(shown).contains(FRAMES / 2L);

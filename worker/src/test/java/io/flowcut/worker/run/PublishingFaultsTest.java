@@ -300,10 +300,9 @@ class PublishingFaultsTest {
     private void label(List<VideoResult> videos, Location output) {
         try (RunFolder run = RunFolder.open(output.toString(), CONFIG.storage());
                 RunFolder.Staging staging = run.stage(storage)) {
-            new LabelJob(List.of(), "clips")
-                    .publish(
-                            new Job.Opened(labelling, null, null, staging, Instant.now(), note -> {}),
-                            stage(videos, staging.uri()));
+            DatasetResult result = stage(videos, staging.uri());
+            staging.publish(result);
+            new SummaryWriter(staging, "clips", labelling).write(result, Instant.now(), Instant.now());
         }
     }
 

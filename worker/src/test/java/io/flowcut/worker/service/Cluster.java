@@ -173,6 +173,12 @@ final class Cluster implements AutoCloseable {
         return beginWorker(Optional.empty(), more);
     }
 
+    /** Starts a worker with the log that it has by default. */
+    ProgramProcess quietWorker() throws InterruptedException {
+        return ProgramProcess.start(folder, "quiet", environmentOfNextWorker(), List.of("worker"))
+                .await("worker ready");
+    }
+
     /** Starts a worker of a release. */
     ProgramProcess beginReleasedWorker(ProgramProcess.Release release) {
         return beginWorker(Optional.of(release));

@@ -173,7 +173,7 @@ class TrainingOnServiceTest {
             assertThat(shown.exitCode()).isZero();
             assertThat(shown.out()).contains("state    done", "steps    40 of 40", "best     AP50");
             awaitListed(cluster, id);
-            assertThat(cluster.run("result", id).err()).contains("is a training");
+            assertThat(cluster.run("result", id).out()).contains("round 1: 40 steps", "model: ");
         }
     }
 

@@ -127,6 +127,14 @@ class UpgradeTest {
                     cluster, Cluster.videos(folder.resolve("other"), 1, 16).resolve("video-0"));
             assertThat(released.terminate(60)).isZero();
 
+            assertThat(cluster.run(
+                                    "submit",
+                                    videos.toString(),
+                                    "--out",
+                                    cluster.out().toString(),
+                                    "--replace")
+                            .err())
+                    .contains("belongs to the job " + job);
             assertThat(cluster.submit(videos)).isEqualTo(job);
             cluster.workerInThisProcess();
             cluster.jobs().resume(job);
@@ -152,8 +160,10 @@ class UpgradeTest {
     /** A later release might add this setting. */
     private void settingsThatTheReleaseRefusesWait(Cluster cluster, String like) throws Exception {
         ObjectNode request = payload(
-                like,
-                event -> event.getWorkflowExecutionStartedEventAttributes().getInput());
+                        like,
+                        event -> event.getWorkflowExecutionStartedEventAttributes()
+                                .getInput())
+                .withObject("/request");
         request.withObject("/config/crf").put("future", 1);
         stub("refused").start(request);
         awaitMessage(cluster, "refused", "waits for a newer worker");
@@ -220,8 +230,10 @@ class UpgradeTest {
             String job = cluster.submit(variableRateVideos(), "--fps", "2", "--set", "dataset.parallelism=1");
             pauseInVideo(cluster, job, 1);
             ObjectNode request = payload(
-                    job,
-                    event -> event.getWorkflowExecutionStartedEventAttributes().getInput());
+                            job,
+                            event -> event.getWorkflowExecutionStartedEventAttributes()
+                                    .getInput())
+                    .withObject("/request");
             ObjectNode report = payload(
                     job,
                     event -> event.getWorkflowExecutionSignaledEventAttributes().getInput());

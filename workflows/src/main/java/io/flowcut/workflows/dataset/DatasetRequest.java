@@ -70,6 +70,12 @@ public record DatasetRequest(
                 name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos, promptsPath);
     }
 
+    /** The same request without what earlier runs have done. */
+    public DatasetRequest fromTheStart() {
+        return new DatasetRequest(
+                name, manifest, videos, config, output, searchAttributes, Optional.empty(), newerVideos, promptsPath);
+    }
+
     public DatasetRequest resumingFrom(DatasetCheckpoint state, boolean newerOutcomes) {
         boolean newer = newerVideos || newerOutcomes;
         return new DatasetRequest(

@@ -1,11 +1,16 @@
 package io.flowcut.workflows.dataset;
 
 import io.flowcut.workflows.Memos;
+import io.flowcut.workflows.Restarts;
 
-/** Labels a dataset whose manifest is in the store already. */
+/** Finishes the jobs that the commands of 0.5.0 and earlier have started. Today they start {@code LabelVideos}. */
 public final class DatasetWorkflowImpl extends Labelling implements DatasetWorkflow {
     @Override
     public DatasetResult labelDataset(DatasetRequest request) {
-        return run(request, Memos::continueAsNew, labelled -> labelled);
+        return run(
+                request,
+                Memos::continueAsNew,
+                lost -> Restarts.beginAgain(lost, request.fromTheStart()),
+                labelled -> labelled);
     }
 }

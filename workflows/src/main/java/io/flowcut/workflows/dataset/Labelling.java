@@ -5,6 +5,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
@@ -20,6 +21,8 @@ import io.flowcut.workflows.video.ClassActivities;
 import io.flowcut.workflows.video.VideoEnd;
 import io.flowcut.workflows.video.VideoResult;
 import io.temporal.failure.ApplicationFailure;
+import io.temporal.failure.TemporalFailure;
+import io.temporal.workflow.Workflow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,6 +36,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * As many videos a run as its history holds: page by page from the manifest in the store, through the window, their
@@ -41,6 +45,11 @@ import org.jspecify.annotations.Nullable;
  * grows with the number of videos.
  */
 public abstract class Labelling extends StagedWorkflow implements LabellingControls {
+    /** The logger of failed videos. It lies outside the program's packages, since a command lists them itself. */
+    public static final String FAILED_VIDEOS = "flowcut.videos";
+
+    private static final Logger LOG = Workflow.getLogger(FAILED_VIDEOS);
+
     /** Bounds the payload of a page. */
     static final int LARGEST_PAGE = 100;
 
@@ -74,14 +83,24 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
      * Labels the videos; the whole of the workflow, or the rest of it.
      *
      * @param continueAsNew goes on with the rest of the videos in a new run, whose history is empty; does not return
+     * @param beginAgain is given the failure by which a stored object was missed; does not return
      * @param finish does what is left when the dataset is put together
      */
     protected final <R> R run(
-            DatasetRequest request, Consumer<DatasetRequest> continueAsNew, Function<DatasetResult, R> finish) {
+            DatasetRequest request,
+            Consumer<DatasetRequest> continueAsNew,
+            Consumer<TemporalFailure> beginAgain,
+            Function<DatasetResult, R> finish) {
         title = "Labelling " + Markdown.code(request.name());
         begin(Optional.of(request.name()), request.searchAttributes());
         Supplier<R> work = () -> finish.apply(label(request, continueAsNew));
-        return complete(work, failure -> window.ifPresent(VideoWindow::stop));
+        return complete(work, failure -> {
+            window.ifPresent(VideoWindow::stop);
+            if (Restarts.mend(failure)) {
+                awaitRunning();
+                beginAgain.accept(failure);
+            }
+        });
     }
 
     static <A> ActivityStubs<A> onCpu(Class<A> type, DatasetRequest request) {
@@ -179,6 +198,11 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
             return;
         }
         FailedVideo failed = outcome.failure().orElseThrow();
+        LOG.warn(
+                "job {}: the video {} has failed: {}",
+                Workflow.getInfo().getWorkflowId(),
+                failed.videoId(),
+                failed.message());
         latestFailures.addLast(failed);
         if (latestFailures.size() > FailureReport.MOST_LISTED) {
             latestFailures.removeFirst();

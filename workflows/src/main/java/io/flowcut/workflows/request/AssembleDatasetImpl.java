@@ -3,6 +3,7 @@ package io.flowcut.workflows.request;
 import static io.flowcut.workflows.request.RequestWorkflows.REQUESTS;
 
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
@@ -24,7 +25,7 @@ public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDatas
         return RequestWorkflows.run(() -> {
             long started = Workflow.currentTimeMillis();
             AssemblyRequest opened = REQUESTS.to("Check the request").openAssembly(request);
-            AssemblyResult made = assembly.assembleDataset(opened);
+            AssemblyResult made = assemble(request, opened);
             List<String> warnings = new ArrayList<>(made.warnings());
             if (Workflow.getVersion("tracked", Workflow.DEFAULT_VERSION, 1) == 1) {
                 try {
@@ -37,8 +38,26 @@ public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDatas
                 }
             }
             return new AssembleResult(
-                    "done", opened.output(), made.digest(), made.train(), made.val(), made.dropped(), warnings);
+                    "done",
+                    opened.output(),
+                    made.digest(),
+                    made.train(),
+                    made.val(),
+                    made.dropped(),
+                    warnings,
+                    made.read());
         });
+    }
+
+    private AssemblyResult assemble(Object request, AssemblyRequest opened) {
+        try {
+            return assembly.assembleDataset(opened);
+        } catch (ActivityFailure e) {
+            if (Restarts.mend(e)) {
+                Restarts.beginAgain(e, request);
+            }
+            throw e;
+        }
     }
 
     @Override

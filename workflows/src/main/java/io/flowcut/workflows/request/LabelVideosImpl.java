@@ -2,6 +2,8 @@ package io.flowcut.workflows.request;
 
 import static io.flowcut.workflows.request.RequestWorkflows.REQUESTS;
 
+import io.flowcut.workflows.Memos;
+import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.dataset.Labelling;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
@@ -30,7 +32,8 @@ public final class LabelVideosImpl extends Labelling implements RequestWorkflows
             try {
                 return run(
                         labels.request(),
-                        left -> Workflow.continueAsNew(request, labels.with(left)),
+                        left -> Memos.continueAsNew(request, labels.with(left)),
+                        lost -> beginAgain(lost, request, labels),
                         labelled -> publish(new StagedLabels(labels, labelled)));
             } catch (TemporalFailure e) {
                 if (publishing) {
@@ -41,6 +44,12 @@ public final class LabelVideosImpl extends Labelling implements RequestWorkflows
                 throw e;
             }
         });
+    }
+
+    private void beginAgain(TemporalFailure lost, Object request, OpenedLabels labels) {
+        REQUESTS.to("Store the list of videos again").restoreInputs(request, labels);
+        awaitRunning();
+        Restarts.beginAgain(lost, request, labels.with(labels.request().fromTheStart()));
     }
 
     /** Publishing replaces the earlier labels, so a cancellation waits for it and its retries. */

@@ -7,6 +7,7 @@ import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import java.util.List;
 
@@ -20,12 +21,22 @@ public interface RequestActivities {
      * @param output URI of the output folder
      * @param job id by which the output folder is known as that of this request, whatever videos it finds each time
      * @param startedMillis when it was opened, in milliseconds since 1970
+     * @param untracked whether MLflow is not told of it, as of a preview
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record OpenedLabels(DatasetRequest request, String output, String job, long startedMillis) {
+    record OpenedLabels(
+            DatasetRequest request,
+            String output,
+            String job,
+            long startedMillis,
+            @Added boolean untracked) {
+        public OpenedLabels(DatasetRequest request, String output, String job, long startedMillis) {
+            this(request, output, job, startedMillis, /* untracked= */ false);
+        }
+
         /** The same with other videos left to do. */
         OpenedLabels with(DatasetRequest rest) {
-            return new OpenedLabels(rest, output, job, startedMillis);
+            return new OpenedLabels(rest, output, job, startedMillis, untracked);
         }
     }
 
@@ -39,6 +50,9 @@ public interface RequestActivities {
 
     /** Reads a {@link io.flowcut.workflows.api.LabelRequest}, and finds its videos. */
     OpenedLabels openLabels(Object request);
+
+    /** Writes the list of videos, the prompts and the classes to the store again. They get the references that they had, unless the inputs have changed. */
+    void restoreInputs(Object request, OpenedLabels opened);
 
     /** Moves labels from the staging folder to their place, and writes run.json and the report beside them. */
     LabelResult publishLabels(StagedLabels labels);

@@ -59,7 +59,7 @@ final class RequestWorkflows {
 
     @WorkflowInterface
     public interface LabelVideos extends LabellingControls {
-        /** @param rest where an earlier run of the workflow stopped; null for the first */
+        /** @param rest where an earlier run of the workflow stopped, or what a command or a parent has opened already; else null */
         @WorkflowMethod
         LabelResult labelVideos(Object request, @Nullable OpenedLabels rest);
     }
@@ -75,7 +75,7 @@ final class RequestWorkflows {
 
     @WorkflowInterface
     public interface TrainModel extends TrainingControls {
-        /** @param rest where an earlier run of the workflow stopped; null for the first */
+        /** @param rest where an earlier run of the workflow stopped, or what a command or a parent has opened already; else null */
         @WorkflowMethod
         TrainResult trainModel(Object request, @Nullable TrainingRequest rest);
     }

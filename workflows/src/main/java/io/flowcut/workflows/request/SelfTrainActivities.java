@@ -23,7 +23,7 @@ public interface SelfTrainActivities {
      * error, or use defaults of its own.
      *
      * @param output URI of the output folder
-     * @param job id by which that folder and the MLflow run are known as those of this request
+     * @param job key of the MLflow run: the id by which that folder is known as that of this request, and then a digest of its inputs
      * @param settings those that differ from the defaults
      * @param prediction the settings with which the model labels the videos
      * @param learning where the model learns from a few frames: the videos that it labels, and the folder for that. The first labels are then those frames

@@ -4,6 +4,7 @@ import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.api.AssembleResult;
@@ -64,7 +65,13 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
             title = "Self-training " + Markdown.code(stages.name());
             begin(Optional.of(stages.name()), stages.labels().request().searchAttributes());
             try {
-                return complete(() -> run(request, stages), failure -> abandon(stages, failure));
+                return complete(() -> run(request, stages), failure -> {
+                    if (Restarts.mend(failure)) {
+                        awaitRunning();
+                        Restarts.beginAgain(failure, request);
+                    }
+                    abandon(stages, failure);
+                });
             } catch (TemporalFailure e) {
                 throw RequestWorkflows.withItsCause(e);
             }

@@ -1,6 +1,8 @@
 package io.flowcut.workflows.request;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The stages of a self-training that are child workflows, in their order. */
 public enum SelfTrainStage {
@@ -32,6 +34,12 @@ public enum SelfTrainStage {
     /** What the query for progress calls it. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The names of all folders of stages, which also end the ids of their workflows. */
+    public static List<String> folders() {
+        return Stream.concat(Stream.of(values()).map(SelfTrainStage::folder), Stream.of(COPY))
+                .toList();
     }
 
     /** The id of the workflow that labels the mirrored copies, given that of the self-training. */

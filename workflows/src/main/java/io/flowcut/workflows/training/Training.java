@@ -3,6 +3,7 @@ package io.flowcut.workflows.training;
 import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -53,12 +55,22 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
      * Trains the model; the whole of the workflow, or the rest of it.
      *
      * @param continueAsNew goes on with the training in a new run, whose history is empty; does not return
+     * @param beginAgain the same from the start, after a stored object was missed
      */
-    protected final TrainingResult run(TrainingRequest request, Consumer<TrainingRequest> continueAsNew) {
+    protected final TrainingResult run(
+            TrainingRequest request,
+            Consumer<TrainingRequest> continueAsNew,
+            BiConsumer<TemporalFailure, TrainingRequest> beginAgain) {
         title = "Training " + Markdown.code(request.name()) + " on " + Markdown.longCode(request.dataset());
         begin(Optional.of(request.name()), request.searchAttributes());
         begun = Optional.of(request);
-        return complete(() -> train(request, continueAsNew), this::abandon);
+        return complete(() -> train(request, continueAsNew), failure -> {
+            if (Restarts.mend(failure)) {
+                awaitRunning();
+                beginAgain.accept(failure, request.fromTheStart());
+            }
+            abandon(failure);
+        });
     }
 
     /** Tells MLflow of the end, also when everything else is cancelled. */

@@ -33,6 +33,11 @@ public record TrainingRequest(
         return new TrainingRequest(name, dataset, output, once, registerAs, searchAttributes, resumeFrom);
     }
 
+    /** The same request without what earlier runs have done; the store has its checkpoints. */
+    TrainingRequest fromTheStart() {
+        return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, Optional.empty());
+    }
+
     TrainingRequest resumingFrom(TrainingState state) {
         return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, Optional.of(state));
     }

@@ -80,6 +80,11 @@ class LabelVideosTest {
         }
 
         @Override
+        public void restoreInputs(Object asked, OpenedLabels opened) {
+            calls.add("restore");
+        }
+
+        @Override
         public void discardLabels(OpenedLabels opened) {
             calls.add("discard");
         }

@@ -15,6 +15,7 @@ import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
+import io.flowcut.workflows.tracking.TrackJobImpl;
 import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -123,6 +124,7 @@ public final class LabellingWorkers {
                     AssembleDatasetImpl.class,
                     SelfTrainImpl.class,
                     TrainModelImpl.class,
+                    TrackJobImpl.class,
                     LabelVideosImpl.class);
             WorkflowReplayer.replayWorkflowExecution(history, worker);
         }

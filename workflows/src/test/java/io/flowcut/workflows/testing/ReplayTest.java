@@ -86,6 +86,11 @@ class ReplayTest {
         assertReplays(name, workflowId);
     }
 
+    @Test
+    void theHistoryOfTrackingReplays() throws IOException {
+        assertReplays("track-job", "tracking");
+    }
+
     private static void assertReplays(String name, String workflowId) throws IOException {
         WorkflowExecutionHistory history = WorkflowExecutionHistory.fromJson(read(name), workflowId);
         assertThatCode(() -> LabellingWorkers.replay(history)).as(name).doesNotThrowAnyException();

@@ -57,10 +57,13 @@ public class PayloadTypesTest {
             "DatasetRequest.newerVideos",
             // Only the steps of a video read it, and these run on workers of one version.
             "VideoInfo.keyFrames",
+            // Only set on the embedded service, which has no other worker.
+            "RequestActivities$OpenedLabels.untracked",
             // Only run.json has it.
             "DatasetRequest.promptsPath",
             // Counts for the summary.
             "AssemblyResult.read",
+            "AssembleResult.read",
             "AssemblyActivities$SegmentSelection.read",
             "AssemblyResult$Dropped.partial",
             "AssemblyResult$Dropped.objects",

@@ -67,7 +67,10 @@ public final class OutputNames {
     public static final String IMPORT = OWN + "/import.json";
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";
-    /** The id of the job whose workers write to the folder. */
+    /** A file for the job that owns the folder now, and for each that is asking for it. */
+    public static final String CLAIMS = OWN + "/claims";
+
+    /** The id of the last job that was to write its labels to the folder. */
     public static final String JOB = OWN + "/job";
 
     /** What a review keeps between its starts: the keys of classes, and the objects that wait for propagation. */
@@ -76,7 +79,7 @@ public final class OutputNames {
     /** In both label outputs of a self-training: the tracks with masks that the other one lacks. */
     public static final String COMPARED = OWN + "/compared.jsonl";
 
-    /** The id of the self-training whose stages lie in the folder. */
+    /** The key of the MLflow run of the self-training whose stages lie in the folder. It begins with the id of that job. */
     public static final String SELF_TRAINING = OWN + "/self-training";
 
     /** There when the folder is a stage of a self-training, and its artifacts lie in the store of the folder above. */

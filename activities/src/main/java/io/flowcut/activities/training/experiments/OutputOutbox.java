@@ -11,8 +11,12 @@ import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.RunsLinked;
+import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +46,9 @@ public final class OutputOutbox implements AutoCloseable {
 
     /** Tag with the digest of the labels or the dataset that a run made, or that a training read. */
     public static final String DIGEST_TAG = "flowcut.datasetDigest";
+
+    /** Tag with the reason why a run ended without a result. */
+    public static final String FAILURE_TAG = "flowcut.failure";
 
     private static final Logger log = LoggerFactory.getLogger(OutputOutbox.class);
 
@@ -116,9 +124,19 @@ public final class OutputOutbox implements AutoCloseable {
         }
     }
 
-    /** The last run into this folder that has these tags, and is not nested in another one. */
+    /** The last finished run into this folder that has these tags, and is not nested in another one. */
     public Optional<LinkedRun> lastRun(Map<String, String> tags) {
+        return last(tags, this::isFinished);
+    }
+
+    /** The same in any state. */
+    public Optional<LinkedRun> lastStarted(Map<String, String> tags) {
+        return last(tags, key -> true);
+    }
+
+    private Optional<LinkedRun> last(Map<String, String> tags, Predicate<String> wanted) {
         return outbox.runs().stream()
+                .filter(wanted)
                 .map(key -> Map.entry(key, outbox.started(key)))
                 .filter(run -> run.getValue().parent().isEmpty()
                         && run.getValue().tags().entrySet().containsAll(tags.entrySet()))
@@ -143,6 +161,54 @@ public final class OutputOutbox implements AutoCloseable {
                 .map(outbox::started);
     }
 
+    public List<String> runs() {
+        return outbox.runs();
+    }
+
+    public RunStarted started(String runKey) {
+        return outbox.started(runKey);
+    }
+
+    public Optional<RunEnded> end(String runKey) {
+        return outbox.end(runKey);
+    }
+
+    public boolean isFinished(String runKey) {
+        return end(runKey).filter(end -> end.status() == Status.FINISHED).isPresent();
+    }
+
+    /** Whether a server has anything of a run. */
+    public boolean wasSent(String runKey) {
+        return outbox.pending(runKey).size() < outbox.all(runKey).size();
+    }
+
+    /** Starts a run, or resumes it and clears the failure of its earlier attempt. */
+    public void start(String runKey, RunStarted started) {
+        boolean failed = runs().contains(runKey) && started(runKey).tags().containsKey(FAILURE_TAG);
+        append(runKey, failed ? started.with(Map.of(FAILURE_TAG, "")) : started);
+    }
+
+    /** Corrects the start of a run. Its links and its end are repeated, since a start resets them. */
+    public void restate(String runKey, RunStarted corrected) {
+        Optional<RunEnded> end = end(runKey);
+        append(runKey, corrected);
+        outbox.last(runKey, RunsLinked.class).ifPresent(links -> append(runKey, links));
+        end.ifPresent(ended -> append(runKey, ended));
+    }
+
+    /** Ends a run without a result. Its description then begins with the cause. */
+    public void abandon(String runKey, RunEnded end, String cause) {
+        RunStarted started = started(runKey);
+        String verdict = "**%s** after %s: %s"
+                .formatted(
+                        end.status() == Status.FAILED ? "Failed" : "Stopped",
+                        Markdown.duration(Math.max(0, end.endMillis() - started.startMillis()) / 1e3),
+                        Markdown.longCode(cause));
+        String description = verdict + "\n\n" + started.tags().getOrDefault(DESCRIPTION_TAG, "");
+        restate(runKey, started.with(Map.of(FAILURE_TAG, cause, DESCRIPTION_TAG, description.strip())));
+        append(runKey, end);
+    }
+
     /** All events of a run, sent or not. */
     public List<TrackingEvent> events(String runKey) {
         return outbox.all(runKey).stream().map(Outbox.Entry::event).toList();
@@ -162,7 +228,7 @@ public final class OutputOutbox implements AutoCloseable {
      *
      * @throws FlowCutException of type Storage when it cannot be written
      */
-    private void save() {
+    public void save() {
         if (copy.isEmpty()) {
             return;
         }

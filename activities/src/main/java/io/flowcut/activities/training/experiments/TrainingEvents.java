@@ -13,7 +13,6 @@ import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
-import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
@@ -23,6 +22,7 @@ import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
+import io.flowcut.workflows.training.TrainedModel;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.TrainingRequest.TrainingState;
 import io.flowcut.workflows.training.Validation;
@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -85,10 +86,40 @@ record TrainingEvents(
         Map<String, String> tags = tags(state().first());
         String output = request.training().output();
         tags.put(OutputOutbox.OUTPUT_TAG, output);
-        String description = "FlowCut trains a video instance segmentation model, and writes it to "
+        String description = verdict() + "FlowCut trains a video instance segmentation model, and writes it to "
                 + Markdown.longCode(Location.of(output).toString()) + ".";
         tags.putAll(workflow.tags(description, server.environment()));
         return new RunStarted(experiment, name(), state().begunMillis(), params(), tags, parent);
+    }
+
+    /** The last round that counts. */
+    RoundResult best() {
+        return state().finished().stream()
+                .filter(RoundResult::counts)
+                .reduce((first, second) -> second)
+                .orElseThrow();
+    }
+
+    /** Empty until there is a model. */
+    private String verdict() {
+        if (request.stage() != Stage.FINISHED) {
+            return "";
+        }
+        List<RoundResult> rounds = state().finished();
+        TrainedModel model = best().model();
+        String quality = model.validation()
+                .map(metrics -> metrics.score()
+                        .map(score -> String.format(Locale.ROOT, "scores %.3f on held-back tracks", score))
+                        .orElseGet(() ->
+                                String.format(Locale.ROOT, "has a validation AP50 of %.1f%%", 100 * metrics.ap50())))
+                .orElse("was not validated");
+        return "**The model %s%s.** It took %s for %s.\n\n"
+                .formatted(
+                        quality,
+                        model.failure(request.training().config().rounds()).isPresent() ? ", and fails its check" : "",
+                        Markdown.duration((rounds.get(rounds.size() - 1).endedMillis() - state().begunMillis()) / 1e3),
+                        Markdown.count(
+                                rounds.stream().mapToLong(RoundResult::steps).sum(), "step"));
     }
 
     private Map<String, String> tags(TrainingData data) {
@@ -118,7 +149,7 @@ record TrainingEvents(
 
     /** Everything but the files and the end of a training that has a model. */
     void append(OutputOutbox outbox, FileSystem files) {
-        outbox.append(key(), started());
+        outbox.start(key(), started());
         outbox.append(key(), dataset(state().first()));
         for (RoundResult round : state().finished()) {
             String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
@@ -138,8 +169,7 @@ record TrainingEvents(
         if (request.stage() == Stage.FAILED || request.stage() == Stage.KILLED) {
             RunEnded end = new RunEnded(Status.valueOf(request.stage().name()), System.currentTimeMillis());
             for (String key : atWork) {
-                outbox.append(key, new TagsSet(Map.of("flowcut.failure", request.cause())));
-                outbox.append(key, end);
+                outbox.abandon(key, end, request.cause());
             }
         }
         TrainingData data = state().first();
@@ -155,7 +185,7 @@ record TrainingEvents(
         Map<String, String> tags = tags(data);
         tags.put("flowcut.round", Integer.toString(round));
         String name = name() + ", round " + round;
-        outbox.append(key, new RunStarted(experiment, name, startedMillis, params(), tags, Optional.of(key())));
+        outbox.start(key, new RunStarted(experiment, name, startedMillis, params(), tags, Optional.of(key())));
         outbox.append(key, dataset(data));
         return key;
     }
@@ -221,7 +251,8 @@ record TrainingEvents(
     }
 
     /** The best model as a version of the registered one of this name. */
-    ModelRegistered registration(String name, RoundResult best) {
+    ModelRegistered registration(String name) {
+        RoundResult best = best();
         String description = "Round " + best.round() + " of the training " + name() + ", Temporal workflow `"
                 + workflow.id() + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.";
         // Held-back pseudo-labels differ from one dataset to the next, so only validation videos compare versions.
@@ -239,6 +270,12 @@ record TrainingEvents(
         best.model()
                 .failure(request.training().config().rounds())
                 .ifPresent(why -> tags.put(ModelRegistered.FAILED_CHECK, why));
+        tags.put(ModelRegistered.METRIC + "step", Long.toString(best.model().step()));
+        best.model().validation().ifPresent(metrics -> {
+            tags.put(ModelRegistered.METRIC + "AP50", Double.toString(metrics.ap50()));
+            tags.put(ModelRegistered.METRIC + "AP", Double.toString(metrics.ap()));
+            metrics.score().ifPresent(score -> tags.put(ModelRegistered.METRIC + "score", Double.toString(score)));
+        });
         return new ModelRegistered(
                 name,
                 ModelRegistered.FOLDER,

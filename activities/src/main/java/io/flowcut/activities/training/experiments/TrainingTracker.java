@@ -45,34 +45,58 @@ public record TrainingTracker(
     Tracked bringUpToDate(TrackingRequest request, WorkflowRun workflow, Runnable alive) {
         Tracking tracking = target.tracking();
         boolean finished = request.stage() == Stage.FINISHED;
-        if (!tracking.hasServer() && !finished) {
+        boolean ended = request.stage() != Stage.RUNNING;
+        if (!tracking.hasServer() && !ended) {
             return new Tracked(Optional.empty(), Optional.empty());
         }
         TrainingRequest training = request.training();
         TrainingState state = training.resumeFrom().orElseThrow();
         Location output = Location.of(training.output());
-        if (finished) {
-            alive.run();
-            writeMlflowModel(training, state);
-        }
+
         String columns = datasets.columns(state.first().uri());
         try (WorkFolder work = new WorkFolder();
-                OutputOutbox outbox = new OutputOutbox(files, finished ? output : Location.of(work.path()))) {
-            Optional<String> parent = finished ? Optional.empty() : appendSelfTraining(outbox, output);
+                OutputOutbox outbox = new OutputOutbox(files, ended ? output : Location.of(work.path()))) {
+            Optional<String> parent = ended ? Optional.empty() : appendSelfTraining(outbox, output);
             TrainingEvents events =
                     new TrainingEvents(request, tracking.experiment(), parent, workflow, target, store, columns);
+            if (finished) {
+                alive.run();
+                writeMlflowModel(training, state, events.best());
+            }
             events.append(outbox, files);
             if (finished) {
                 appendModel(outbox, events, training, state);
-            } else {
+            } else if (!ended) {
+                keepStarts(outbox, parent, output);
                 appendSamples(outbox, events.key(), work.path(), state.round());
             }
             Pushed pushed = outbox.send(tracking, alive);
             return new Tracked(
                     Optional.ofNullable(pushed.pages().get(events.key())),
-                    pushed.warning(trouble -> later(trouble, output, finished)));
+                    pushed.warning(trouble -> later(trouble, output, ended)));
         } catch (TrackingException e) {
-            return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), output, finished)));
+            return new Tracked(Optional.empty(), Optional.of(later(String.valueOf(e.getMessage()), output, ended)));
+        }
+    }
+
+    /** The output folder has to know the runs that are open, so that they can be ended if the training is terminated or killed. */
+    private void keepStarts(OutputOutbox temporary, Optional<String> selfTraining, Location output) {
+        try (OutputOutbox lasting = new OutputOutbox(files, output)) {
+            for (String key : temporary.runs()) {
+                Optional<RunEnded> end = temporary.end(key);
+                boolean open = lasting.atWork(key).isPresent();
+                if (open) {
+                    end.ifPresent(ended -> lasting.append(key, ended));
+                } else if (end.isEmpty() && !selfTraining.equals(Optional.of(key))) {
+                    RunStarted run = temporary.started(key);
+                    Optional<String> parent = run.parent().equals(selfTraining) ? Optional.empty() : run.parent();
+                    lasting.start(
+                            key,
+                            new RunStarted(
+                                    run.experiment(), run.name(), run.startMillis(), run.params(), run.tags(), parent));
+                }
+            }
+            lasting.save();
         }
     }
 
@@ -112,18 +136,11 @@ public record TrainingTracker(
     }
 
     /** Makes the folder of the model one that MLflow loads, whether or not a server ever hears of it. */
-    private void writeMlflowModel(TrainingRequest training, TrainingState state) {
+    private void writeMlflowModel(TrainingRequest training, TrainingState state, RoundResult best) {
         try (ClipSource clips = backend.clips(state.first().uri(), training.config())) {
-            new MlflowModel(clips.inference(training.config().network()), best(state), clips.classes())
+            new MlflowModel(clips.inference(training.config().network()), best, clips.classes())
                     .write(new OutputFolder(files, training.output()), clips.clip(0));
         }
-    }
-
-    private static RoundResult best(TrainingState state) {
-        return state.finished().stream()
-                .filter(RoundResult::counts)
-                .reduce((first, second) -> second)
-                .orElseThrow();
     }
 
     /** Adds the files of the output folder, the model among them, and the end of the run. */
@@ -133,7 +150,7 @@ public record TrainingTracker(
         Location folder = Location.of(training.output());
         String key = events.key();
         appendFiles(outbox, key, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
-        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, best(state))));
+        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name)));
         // The largest files last: what comes after an artifact waits for it.
         appendFiles(outbox, key, folder, List.of("checkpoints"));
         long end = rounds.get(rounds.size() - 1).endedMillis();

@@ -10,10 +10,12 @@ import java.util.Optional;
 /** The Temporal workflow that an MLflow run tells of. */
 public record WorkflowRun(String namespace, String id, String runId) {
 
+    public static final String ID_TAG = "flowcut.workflowId";
+
     /** The tags that name it, and a run's description with a link to it where TEMPORAL_UI_URL names Temporal's web interface. */
     public Map<String, String> tags(String description, Map<String, String> environment) {
         Map<String, String> tags = new LinkedHashMap<>();
-        tags.put("flowcut.workflowId", id);
+        tags.put(ID_TAG, id);
         tags.put("flowcut.workflowRunId", runId);
         tags.put("flowcut.namespace", namespace);
         Optional<String> page = Optional.ofNullable(environment.get("TEMPORAL_UI_URL"))

@@ -1,19 +1,24 @@
-package io.flowcut.worker.experiments;
+package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.testing.TestData;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.worker.config.StorageConfig;
-import io.flowcut.worker.run.JobStatus;
+import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.experiments.RunTrackingTest;
+import io.flowcut.workflows.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,10 +73,25 @@ class RealTrackingTest {
             2,
             15,
             new JobStatus.Gpu(1.5, 16, 4, 0, 0),
-            null,
+            new JobStatus.Videos(2, 4, 1, List.of(), List.of()),
             null,
             "",
             null);
+
+    private JobTracker begin(RunTracking tracking, String inputs) {
+        JobTracker job = new JobTracker(null, DiskFiles.FAST, tracking, Location.of(out), "job", JobKind.LABELLING, "");
+        job.begin("my videos", System.currentTimeMillis(), inputs);
+        return job;
+    }
+
+    private void stop(JobTracker job) {
+        Claim claim = Claim.write(
+                DiskFiles.FAST,
+                Location.of(out),
+                new Claim.Owner("job", JobKind.LABELLING, 0, "", "", Claim.Holder.THIS, false));
+        job.end(claim, JobEnd.stopped(Instant.now(), "by the test"));
+        job.deliver(() -> {});
+    }
 
     private static String status(String experiment) throws Exception {
         return server.runs(experiment).at("/0/info/status").asText();
@@ -88,30 +108,44 @@ class RealTrackingTest {
     @Test
     void aJobAtWorkIsSeenInTheRunThatItsEndCompletes() throws Exception {
         RunTracking tracking = tracking("completed");
-        tracking.progress(AT_WORK);
-        while (metrics("completed").isEmpty()) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        JobTracker job = begin(tracking, "a");
+        job.show(AT_WORK, Optional.empty());
+
         assertThat(status("completed")).isEqualTo("RUNNING");
         assertThat(metrics("completed"))
                 .isEqualTo(Map.of(
-                        "frames", 10.0,
-                        "gpuQueueSeconds", 1.5,
-                        "framesComputed", 16.0,
-                        "framesComputedTwice", 4.0,
-                        "cost", 1.5,
-                        "expectedCost", 6.0));
+                        "frames",
+                        10.0,
+                        "videos",
+                        1.0,
+                        "skippedVideos",
+                        1.0,
+                        "gpuQueueSeconds",
+                        1.5,
+                        "framesComputed",
+                        16.0,
+                        "framesComputedTwice",
+                        4.0,
+                        "cost",
+                        1.5,
+                        "expectedCost",
+                        6.0));
 
         for (String file : List.of("run.json", "report.html", "labels.png")) {
             Files.writeString(out.resolve(file), file);
         }
-        assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, RunTrackingTest.SUMMARY))
+        assertThat(tracking.record(
+                        Location.of(out),
+                        StorageConfig.DEFAULT,
+                        Settings.with(
+                                RunTrackingTest.SUMMARY,
+                                Map.of("startedAt", Instant.now().toString()))))
                 .isEmpty();
         assertThat(server.runs("completed")).hasSize(1);
         assertThat(status("completed")).isEqualTo("FINISHED");
         JsonNode info = server.runs("completed").at("/0/info");
         assertThat(info.get("run_name").asText()).isEqualTo("label my videos");
-        assertThat(tracking.page().orElseThrow())
+        assertThat(job.runs().page().orElseThrow())
                 .contains("/runs/" + info.get("run_id").asText());
         assertThat(metrics("completed")).contains(Map.entry("gpuQueueSeconds", 3.5), Map.entry("cost", 3.5));
         JsonNode artifacts = server.get(
@@ -122,13 +156,19 @@ class RealTrackingTest {
     }
 
     @Test
-    void aJobThatIsNoLongerFollowedEndsItsRun() throws Exception {
+    void aStoppedJobEndsItsRunWhichOnlyTheSameInputsResume() throws Exception {
         RunTracking tracking = tracking("left");
-        tracking.progress(AT_WORK);
-        tracking.stop();
-        while (!status("left").equals("KILLED")) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        stop(begin(tracking, "a"));
+        assertThat(status("left")).isEqualTo("KILLED");
+        assertThat(server.runs("left").toString()).contains("by the test");
+
+        JobTracker resumed = begin(tracking, "a");
+        assertThat(server.runs("left").findValuesAsText("status")).containsExactly("RUNNING");
+        assertThat(server.runs("left").toString()).doesNotContain("by the test");
+
+        stop(resumed);
+        begin(tracking, "b");
+        assertThat(server.runs("left").findValuesAsText("status")).containsExactly("KILLED", "RUNNING");
     }
 
     /** Outputs of the release d3953f2, whose folders have been moved since. */

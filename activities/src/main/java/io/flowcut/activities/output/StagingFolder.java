@@ -1,0 +1,44 @@
+package io.flowcut.activities.output;
+
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/** Names the folders in which jobs stage their labels. */
+public final class StagingFolder {
+    private static final String OF_A_JOB = "job-";
+    private static final String WITHOUT_MASKS = "-without-masks";
+
+    private StagingFolder() {}
+
+    /**
+     * A new one in an output folder.
+     *
+     * @param masksInPlace whether the PNGs go straight to their place. S3 takes two more requests to move each, which is not worth it where there are no earlier labels to protect.
+     *     The name says so, because workers of earlier releases must still find a folder that they may fill and delete.
+     */
+    public static Location in(Location output, boolean masksInPlace) {
+        return output.resolve(OutputNames.STAGING)
+                .resolve(OF_A_JOB + UUID.randomUUID() + (masksInPlace ? WITHOUT_MASKS : ""));
+    }
+
+    /** The URI of the folder that receives {@code masks/}, given the one that a job writes to. */
+    public static String ofMasks(String staging) {
+        return Location.of(staging).name().endsWith(WITHOUT_MASKS) ? RunManifest.published(staging) : staging;
+    }
+
+    /** Removes what jobs have staged in an output folder; only for its owner. */
+    public static void clear(FileSystem files, Location output) {
+        Location all = output.resolve(OutputNames.STAGING);
+        files.list(all, left -> {
+            if (left.location().name().startsWith(OF_A_JOB)) {
+                files.deleteAll(left.location());
+            }
+        });
+        // Only where nothing else is staged.
+        all.path().map(Path::toFile).ifPresent(File::delete);
+    }
+}

@@ -1,0 +1,35 @@
+package io.flowcut.worker.cli;
+
+import io.flowcut.worker.run.Jobs;
+import io.temporal.common.Priority;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Which job's steps go first on a Temporal service. */
+final class OrderOptions {
+    @Option(
+            names = "--priority",
+            paramLabel = "1..5",
+            description = "Steps of a job with a lower number go first, whenever they come; default: "
+                    + Jobs.DEFAULT_PRIORITY + ".")
+    private Optional<Integer> priority = Optional.empty();
+
+    @Option(
+            names = "--fairness-key",
+            paramLabel = "TEAM",
+            description = "Jobs of the same priority take turns by their keys, however many steps each has waiting. A"
+                    + " Temporal server of your own needs matching.enableFairness for it.")
+    private String fairnessKey = "";
+
+    /** Empty where neither option is given, so that a running job keeps what it has. */
+    Optional<Priority> order(BaseCommand command) {
+        int key = priority.orElse(Jobs.DEFAULT_PRIORITY);
+        command.require(key >= 1 && key <= 5, "--priority: " + key + " is not allowed; allowed: 1 to 5");
+        return priority.isEmpty() && fairnessKey.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Priority.newBuilder()
+                        .setPriorityKey(key)
+                        .setFairnessKey(fairnessKey)
+                        .build());
+    }
+}

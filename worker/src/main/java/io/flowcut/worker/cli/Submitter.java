@@ -1,0 +1,47 @@
+package io.flowcut.worker.cli;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.MetricsConfig;
+import io.flowcut.worker.observability.Observability;
+import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.Jobs;
+import io.flowcut.workflows.Markdown;
+import io.temporal.common.Priority;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Leaves a job to the workers of a Temporal service, and prints its id. */
+record Submitter(BaseCommand command, TemporalOptions temporal, Optional<Priority> order, boolean json) {
+    static final String DETACH =
+            "Submit the job to the workers of a Temporal service, print its id, and exit. flowcut status and flowcut result take that id.";
+
+    void submit(Job.Kind<?> kind, FlowCutConfig config, String out, Jobs.Existing existing) {
+        // Traces begin here; metrics are a worker's.
+        try (Observability traces = Observability.start(MetricsConfig.DEFAULT, command.environment())) {
+            Job job = new Job(
+                    () -> temporal.connect(command.environment(), traces),
+                    command.tracking(),
+                    new ProgressDisplay(command.program(), /* quiet= */ false));
+            print(job.submit(kind, config, out, order, existing));
+        }
+    }
+
+    private void print(Job.Submitted job) {
+        if (json) {
+            // No videos are known where the workers find them.
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+            record Result(String job, String state, int videos, String output) {}
+            String state = job.state().name().toLowerCase(Locale.ROOT);
+            command.terminal().json(new Result(job.id(), state, job.videos(), job.output()));
+            return;
+        }
+        String what = switch (job.state()) {
+            case STARTED -> job.videos() == 0 ? "submitted" : "submitted, " + Markdown.count(job.videos(), "video");
+            case RUNNING -> "is running already";
+            case DONE -> "is done already (--again runs it again)";
+        };
+        command.terminal().say("job " + what + "; output " + job.output());
+        command.println(job.id());
+    }
+}

@@ -1,0 +1,51 @@
+package io.flowcut.worker.cli;
+
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.workflows.training.RoundResult;
+import io.flowcut.workflows.training.TrainingResult;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Says what came out of a training. */
+record TrainingReporter(Terminal terminal, OutputOptions output) {
+    void report(TrainingResult result) {
+        output.report(terminal, json(result), () -> {
+            result.rounds().forEach(round -> terminal.out().println(line(round)));
+            terminal.warn(result.warnings());
+            result.runUrl().ifPresent(url -> terminal.out().println("MLflow: " + url));
+            terminal.out().println("model: " + Location.of(result.modelUri()));
+        });
+    }
+
+    private static Map<String, Object> json(TrainingResult result) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("state", "done");
+        json.put("best", result.best());
+        json.put("steps", result.bestRound().model().step());
+        result.bestRound().model().validation().ifPresent(metrics -> {
+            json.put("ap50", metrics.ap50());
+            json.put("ap", metrics.ap());
+            metrics.score().ifPresent(score -> json.put("score", score));
+        });
+        json.put("rounds", result.rounds().size());
+        json.put("model", result.modelUri());
+        result.runUrl().ifPresent(url -> json.put("mlflow", url));
+        json.put("warnings", result.warnings());
+        return json;
+    }
+
+    private static String line(RoundResult round) {
+        String metrics = round.model()
+                .validation()
+                .map(best -> String.format(Locale.ROOT, "AP50 %.1f, AP %.1f", 100 * best.ap50(), 100 * best.ap())
+                        + (best.segments() > 0 ? " on " + best.segments() + " validation segments" : "")
+                        + best.score()
+                                .map(score -> String.format(Locale.ROOT, ", score %.2f on held-back tracks", score))
+                                .orElse(""))
+                .orElse("not validated");
+        return "round " + round.round() + ": " + round.steps() + " steps" + (round.early() ? " (ended early)" : "")
+                + ", model of step " + round.model().step() + ": " + metrics
+                + (round.counts() ? "" : "; not better, left out");
+    }
+}

@@ -1,0 +1,52 @@
+package io.flowcut.worker.run;
+
+import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.workflows.error.FailureCause;
+import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowException;
+import io.temporal.client.WorkflowExecutionDescription;
+import io.temporal.client.WorkflowTargetOptions;
+import java.time.Instant;
+import java.util.Optional;
+
+/** How a job has ended, in MLflow's terms, and why it has no result. */
+record JobEnd(Status status, Instant time, String cause) {
+    static JobEnd finished(Instant time) {
+        return new JobEnd(Status.FINISHED, time, "");
+    }
+
+    static JobEnd stopped(Instant time, String cause) {
+        return new JobEnd(Status.KILLED, time, cause);
+    }
+
+    static JobEnd failed(RuntimeException failure) {
+        return new JobEnd(Status.FAILED, Instant.now(), String.valueOf(failure.getMessage()));
+    }
+
+    /**
+     * @param run as {@link Jobs#lastRun} gives it
+     * @return empty while it runs
+     */
+    static Optional<JobEnd> of(WorkflowClient client, WorkflowExecutionDescription run) {
+        return Optional.ofNullable(run.getCloseTime()).map(time -> switch (run.getStatus()) {
+            case WORKFLOW_EXECUTION_STATUS_COMPLETED -> finished(time);
+            case WORKFLOW_EXECUTION_STATUS_CANCELED -> stopped(time, "the job was cancelled");
+            case WORKFLOW_EXECUTION_STATUS_TERMINATED -> stopped(time, "the job was terminated");
+            case WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> stopped(time, "a later job has taken its id");
+            default -> new JobEnd(Status.FAILED, time, failure(client, run));
+        });
+    }
+
+    /** Why a job failed, in one line. */
+    static String failure(WorkflowClient client, WorkflowExecutionDescription run) {
+        try {
+            client.newUntypedWorkflowStub(WorkflowTargetOptions.newBuilder()
+                            .setWorkflowExecution(run.getExecution())
+                            .build())
+                    .getResult(Object.class);
+            return "";
+        } catch (WorkflowException e) {
+            return FailureCause.of(e).message();
+        }
+    }
+}

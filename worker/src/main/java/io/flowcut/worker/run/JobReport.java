@@ -1,0 +1,48 @@
+package io.flowcut.worker.run;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.flowcut.workflows.tracking.TrackJob;
+import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowExecutionDescription;
+import io.temporal.common.Priority;
+import io.temporal.common.converter.DataConverterException;
+
+/**
+ * What {@code flowcut status} says of a job.
+ *
+ * @param output its folder; empty where that is not known
+ * @param mlflowOwed what MLflow still lacks and why; else empty
+ */
+public record JobReport(
+        @JsonUnwrapped JobStatus status, String output, int priority, String fairnessKey, String mlflowOwed) {
+    static JobReport of(WorkflowClient client, WorkflowExecutionDescription run, double price, boolean ask) {
+        JobStatus status = new JobObserver(client, run, price).status(ask);
+        JobHistory history = new JobHistory(client, run);
+        Priority order = history.priority();
+        try {
+            String output = history.output().orElse("");
+            String owed = new Jobs(client)
+                    .find(TrackJob.id(Jobs.firstRun(run)))
+                    .map(tracking -> owed(tracking, JobKind.of(run.getWorkflowType()), status, output))
+                    .orElse("");
+            return new JobReport(status, output, order.getPriorityKey(), order.getFairnessKey(), owed);
+        } catch (DataConverterException e) {
+            // Both are encrypted with a key that is not here.
+            return new JobReport(status, "", order.getPriorityKey(), order.getFairnessKey(), "");
+        }
+    }
+
+    private static String owed(WorkflowExecutionDescription tracking, JobKind kind, JobStatus status, String output) {
+        Object trouble = tracking.getMemo(TrackJob.OWED, String.class);
+        if (trouble == null || trouble.equals("")) {
+            return "";
+        }
+        String results = kind == JobKind.TRAINING || kind == JobKind.SELF_TRAINING
+                ? "the run's results or its model"
+                : "the run's results";
+        String remedy = tracking.getCloseTime() == null
+                ? "the workers keep trying"
+                : "the workers have given up, but flowcut tracking push " + output + " sends them";
+        return (status.open() ? "the latest counts" : results) + " (" + trouble + "); " + remedy;
+    }
+}

@@ -1,0 +1,218 @@
+package io.flowcut.worker.run;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.experiments.JobRuns;
+import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.service.TemporalService;
+import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.api.TrainResult;
+import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
+import io.flowcut.workflows.training.RoundResult;
+import io.flowcut.workflows.training.TrainingResult;
+import io.temporal.client.WorkflowExecutionDescription;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads what a job has made, for the command that has waited for it.
+ *
+ * @param config storage as this process has it; how the job computed is in its request
+ */
+public record JobResult(
+        TemporalService service,
+        FlowCutConfig config,
+        FileSystem files,
+        RunTracking tracking,
+        String id,
+        Job.Listener listener) {
+    private static final Logger LOG = LoggerFactory.getLogger(JobResult.class);
+
+    private WorkflowExecutionDescription run() {
+        return new Jobs(service.client()).describe(id);
+    }
+
+    private JobHistory history() {
+        return new JobHistory(service.client(), run());
+    }
+
+    public JobKind kind() {
+        return JobKind.of(run().getWorkflowType());
+    }
+
+    public Location output() {
+        return Location.of(history().output().orElseThrow());
+    }
+
+    private JobTracker tracker(Location folder) {
+        return new JobTracker(
+                service.client(), files, tracking, folder, id, kind(), service.durable() ? Jobs.firstRun(run()) : "");
+    }
+
+    private <T> T as(Class<T> type) {
+        return Jobs.guarded(
+                id,
+                "cannot be read",
+                () -> service.client().newUntypedWorkflowStub(id).getResult(type));
+    }
+
+    /**
+     * Waits for a job that other workers do.
+     *
+     * @return false when the stop was requested first; the job goes on
+     * @throws FlowCutException with the cause of a job that failed
+     */
+    public boolean await(StopSignal stop) {
+        JobWatch watch = new JobWatch(
+                service, id, listener, history().output().map(Location::of).map(this::tracker));
+        try {
+            return watch.await(() -> stop.exitCode().isPresent());
+        } finally {
+            watch.settle();
+        }
+    }
+
+    /** The public result has all its fields. */
+    public AssemblyResult assembled() {
+        return as(AssemblyResult.class);
+    }
+
+    /** The public result has no rounds, so these are read from the history. */
+    public TrainingResult trained() {
+        if (run().getWorkflowType().equals(JobKind.TRAINING.released)) {
+            return as(TrainingResult.class);
+        }
+        TrainResult result = as(TrainResult.class);
+        List<RoundResult> rounds = history().model().rounds();
+        return new TrainingResult(
+                rounds.get(0).data(), rounds, result.round(), result.model(), result.runUrl(), result.warnings());
+    }
+
+    public SelfTrainResult selfTrained() {
+        return as(SelfTrainResult.class);
+    }
+
+    public LearningJob.Learned learned() {
+        SelfTrainResult result = selfTrained();
+        Location labels = Location.of(result.predicted().annotations()).parent();
+        return new LearningJob.Learned(
+                result,
+                summary(labels).orElseThrow(() -> gone(labels)),
+                labels.resolve(OutputNames.REPORT).toString());
+    }
+
+    /** @param copy folder, or {@code s3://bucket/prefix}, that the labels are copied to, or were moved to */
+    public LabelJob.Labelled labelled(Optional<String> copy) {
+        StagedLabels labels = history().labels();
+        Location written = Location.of(labels.opened().output());
+        Location wanted = copy.map(RunFolder::root).orElse(written);
+        Instant started = Instant.ofEpochMilli(labels.opened().startedMillis()).truncatedTo(ChronoUnit.SECONDS);
+        Optional<RunSummary> published = summary(wanted)
+                .filter(found ->
+                        found.digests().dataset().equals(labels.result().digest())
+                                && !Instant.parse(found.startedAt()).isBefore(started));
+        LocalProgress local = new LocalProgress(listener::note);
+        RunSummary summary =
+                published.orElseGet(() -> local.during("publishing", () -> complete(labels, wanted, local.progress())));
+        Optional<String> page = labels.opened().untracked()
+                ? Optional.empty()
+                : track(wanted, summary, published.isEmpty() || !wanted.equals(written));
+        return new LabelJob.Labelled(summary, wanted.resolve(OutputNames.REPORT).toString(), wanted, page);
+    }
+
+    /** Writes run.json and the report where the workers have not: into a copy, or for a job that a command of 0.5.0 or earlier submitted. */
+    private RunSummary complete(StagedLabels labels, Location wanted, StepProgress progress) {
+        OpenedLabels opened = labels.opened();
+        Location written = Location.of(opened.output());
+        boolean inPlace = wanted.equals(written) || new JobOutput(wanted).isOf(files, id);
+        if (!new JobOutput(inPlace ? wanted : written).hasLabels(files)) {
+            throw gone(written);
+        }
+        try (Storage storage = new Storage(config.storage().shared());
+                JobStart start = new JobStart(storage, wanted, service.client(), tracking, listener::note);
+                RunFolder folder = RunFolder.open(wanted.toString(), config.storage());
+                RunFolder.Staging staging = folder.stage(storage, progress)) {
+            start.claim(id, JobKind.LABELLING);
+            if (inPlace) {
+                staging.verify(labels.result());
+            } else {
+                if (summary(written)
+                        .filter(found -> !found.digests()
+                                        .dataset()
+                                        .equals(labels.result().digest())
+                                && Instant.parse(found.startedAt()).toEpochMilli() > opened.startedMillis())
+                        .isPresent()) {
+                    throw FlowCutException.badInput(written, "holds the labels of a later job");
+                }
+                staging.copyFrom(written.uri());
+                staging.publish(labels.result());
+                // An evaluation of the copy belongs to the job's run too.
+                files.list(
+                        written.resolve(OutputNames.TRACKING),
+                        file -> files.copy(
+                                file.location(), wanted.resolve(file.location().in(written))));
+            }
+            return new SummaryWriter(staging, opened.request(), config)
+                    .write(
+                            labels.result(),
+                            Instant.ofEpochMilli(opened.startedMillis()),
+                            Objects.requireNonNull(run().getCloseTime()))
+                    .summary();
+        }
+    }
+
+    private static FlowCutException gone(Location folder) {
+        return FlowCutException.badInput(
+                folder, "the job's labels are not there any more; say by --out where they are");
+    }
+
+    /**
+     * Adds to the MLflow run what only this process knows, and returns its page.
+     *
+     * @param unseen whether the run may be missing or unsent in this folder
+     */
+    private Optional<String> track(Location folder, RunSummary summary, boolean unseen) {
+        JobTracker tracker = tracker(folder);
+        JobRuns runs = tracker.runs();
+        if (!service.durable()) {
+            // On a Temporal service, this process has just tried again, and said what is left.
+            as(LabelResult.class).warnings().stream()
+                    .filter(warning -> !summary.briefWarnings().contains(warning))
+                    .forEach(listener::warn);
+        }
+        try {
+            if (unseen && !runs.hasRecorded(summary)) {
+                tracking.record(folder, config.storage(), summary, tracker.workflow())
+                        .ifPresent(listener::warn);
+            } else if (unseen || tracking.price() > 0) {
+                if (tracking.price() > 0) {
+                    runs.addCost(summary.gpu().cost(tracking.price()));
+                }
+                tracker.deliver(() -> {}).warning(tracker::later).ifPresent(listener::warn);
+            }
+            return runs.hasServer() ? runs.page() : Optional.empty();
+        } catch (TrackingException e) {
+            LOG.info("the page of the run is not known: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<RunSummary> summary(Location folder) {
+        return SummaryReader.read(files, folder);
+    }
+}

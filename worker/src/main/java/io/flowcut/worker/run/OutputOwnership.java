@@ -1,0 +1,278 @@
+package io.flowcut.worker.run;
+
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.flowcut.activities.base.step.Daemons;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.SelfTrainStage;
+import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowExecutionDescription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets one job at a time own an output folder. Whoever asks writes a {@link Claim}, then lists the others, and withdraws if any of them is alive. Of two that ask at once,
+ * at least one sees the other, so this needs no conditional write, which not every S3 service has.
+ */
+final class OutputOwnership implements AutoCloseable {
+    /** A process that has not renewed its claim for so long is dead. */
+    static final Duration PROCESS_LEASE = Duration.ofMinutes(1);
+
+    /** The same for a job whose Temporal service cannot be asked from here. */
+    static final Duration JOB_LEASE = Duration.ofDays(1);
+
+    private static final Duration PATIENCE = PROCESS_LEASE.plusSeconds(15);
+    private static final Logger LOG = LoggerFactory.getLogger(OutputOwnership.class);
+
+    private final FileSystem files;
+    private final Location folder;
+    private final WorkflowClient client;
+    private final Claim.Owner owner;
+    private final ScheduledExecutorService renewal = Executors.newSingleThreadScheduledExecutor(Daemons.named("claim"));
+    private final Map<Location, Instant> firstSeen = new HashMap<>();
+    private @Nullable Claim held;
+    private volatile boolean lost;
+
+    OutputOwnership(FileSystem files, Location folder, WorkflowClient client, String job, JobKind kind) {
+        this.files = files;
+        this.folder = folder;
+        this.client = client;
+        String service = EmbeddedService.serves(client)
+                ? ""
+                : Sha256.of(client.getWorkflowServiceStubs().getOptions().getTarget() + "/"
+                        + client.getOptions().getNamespace());
+        owner = new Claim.Owner(
+                job, kind, System.currentTimeMillis(), service, "", Claim.Holder.THIS, /* finished= */ false);
+    }
+
+    /** What the claim of another owner means for this one. */
+    private sealed interface Verdict {}
+
+    private record SameJob() implements Verdict {}
+
+    private record Ended(JobEnd end) implements Verdict {}
+
+    /** @param mayPass whether a short wait may show that the folder is free */
+    private record Taken(String why, boolean mayPass) implements Verdict {}
+
+    /**
+     * Takes the folder.
+     *
+     * @param ended is given each claim that has outlived its job, and removes it
+     * @param notes is told of a wait
+     * @throws FlowCutException of type Config that names the job which owns the folder
+     */
+    Claim take(BiConsumer<Claim, JobEnd> ended, Consumer<String> notes) {
+        Instant deadline = Instant.now().plus(PATIENCE);
+        for (boolean first = true; ; first = false) {
+            Claim own = hold();
+            Map<Claim, Verdict> rivals = Maps.toMap(rivals(own), this::judge);
+            Optional<Taken> taken = rivals.values().stream()
+                    .filter(Taken.class::isInstance)
+                    .map(Taken.class::cast)
+                    .findFirst()
+                    .or(this::byReleasedJob);
+            if (taken.isEmpty()) {
+                long period = PROCESS_LEASE.toSeconds() / 3;
+                Future<?> unused = renewal.scheduleWithFixedDelay(this::renew, period, period, TimeUnit.SECONDS);
+                rivals.forEach((claim, verdict) -> {
+                    if (verdict instanceof Ended dead) {
+                        ended.accept(claim, dead.end());
+                    }
+                });
+                return own;
+            }
+            withdraw();
+            String message = folder + ": belongs to " + taken.get().why();
+            if (!taken.get().mayPass() || Instant.now().isAfter(deadline)) {
+                throw FlowCutException.config(message);
+            }
+            if (first) {
+                notes.accept(message + "; waiting");
+            }
+            Uninterruptibles.sleepUninterruptibly(
+                    Duration.ofMillis(ThreadLocalRandom.current().nextLong(200, 2000)));
+        }
+    }
+
+    /** A self-training also owns the folders of its stages. */
+    private List<Claim> rivals(Claim own) {
+        List<Claim> claims = new ArrayList<>(
+                Claim.all(files, folder, file -> file.name().equals(own.file().name())));
+        if (owner.kind() == JobKind.SELF_TRAINING) {
+            SelfTrainStage.folders()
+                    .forEach(stage -> claims.addAll(Claim.all(files, folder.resolve(stage), file -> false)));
+        }
+        claims.addAll(ofSelfTrainingAround(files, folder));
+        return claims;
+    }
+
+    private static List<Claim> ofSelfTrainingAround(FileSystem files, Location folder) {
+        try {
+            return SelfTrainStage.folders().contains(folder.name())
+                    ? Claim.all(files, folder.parent(), file -> false).stream()
+                            .filter(claim -> claim.owner().kind() == JobKind.SELF_TRAINING)
+                            .toList()
+                    : List.of();
+        } catch (FlowCutException e) {
+            if (!FileSystem.isDenied(e)) {
+                throw e;
+            }
+            LOG.debug("this user may read only the output folder itself", e);
+            return List.of();
+        }
+    }
+
+    /** The job that has claimed a folder, for a message. Nobody is asked whether it still runs. */
+    static Optional<String> claimant(FileSystem files, Location folder) {
+        return Stream.concat(
+                        Claim.all(files, folder, file -> false).stream(), ofSelfTrainingAround(files, folder).stream())
+                .map(claim -> claim.owner().job())
+                .findFirst();
+    }
+
+    private Verdict judge(Claim claim) {
+        return claim.owner().firstRun().isEmpty() ? judgeProcess(claim) : judgeJob(claim);
+    }
+
+    private Verdict judgeJob(Claim claim) {
+        Claim.Owner other = claim.owner();
+        boolean durable = !owner.service().isEmpty();
+        Optional<WorkflowExecutionDescription> run =
+                durable ? new Jobs(client).lastRun(other.job(), other.firstRun()) : Optional.empty();
+        if (run.isPresent()) {
+            return judgeRun(run.get());
+        }
+        if (other.finished()) {
+            return new Ended(JobEnd.finished(claim.renewed()));
+        }
+        if (other.service().equals(owner.service())
+                || (durable && other.job().equals(owner.job()))
+                || claim.isOlderThan(JOB_LEASE)) {
+            return new Ended(JobEnd.stopped(claim.renewed(), "its Temporal service has lost the job"));
+        }
+        return new Taken(
+                "the job " + other.job()
+                        + ", whose Temporal service this command does not use; if that job has ended, delete "
+                        + claim.file(),
+                /* mayPass= */ false);
+    }
+
+    private Verdict judgeRun(WorkflowExecutionDescription run) {
+        String job = run.getExecution().getWorkflowId();
+        Optional<JobEnd> end = JobEnd.of(client, run);
+        if (end.isPresent()) {
+            return new Ended(end.get());
+        }
+        if (run.getRawDescription().getWorkflowExtendedInfo().getCancelRequested()) {
+            return new Taken(
+                    "the job " + job + ", which is being cancelled and needs a worker to end", /* mayPass= */ true);
+        }
+        return job.equals(owner.job())
+                ? new SameJob()
+                : new Taken(
+                        "the job " + job
+                                + ", which has not ended; wait for it, end it with flowcut cancel, or name another folder",
+                        /* mayPass= */ false);
+    }
+
+    private Verdict judgeProcess(Claim claim) {
+        Claim.Owner other = claim.owner();
+        Claim.Holder process = other.process();
+        boolean here = process.host().equals(Claim.Holder.THIS.host());
+        Optional<Claim.Holder> found =
+                ProcessHandle.of(process.pid()).filter(any -> here).map(Claim.Holder::of);
+        boolean alive = found.equals(Optional.of(process))
+                || !claim.renewed().equals(firstSeen.computeIfAbsent(claim.file(), file -> claim.renewed()));
+        if ((here && found.isEmpty()) || claim.isOlderThan(PROCESS_LEASE)) {
+            // It may have started its job just before it died.
+            return running(other.job())
+                    .map(this::judgeRun)
+                    .orElseGet(() -> new Ended(JobEnd.stopped(claim.renewed(), "its process was killed")));
+        }
+        // A submission soon hands its claim to its job, or withdraws it.
+        boolean submits = !other.service().isEmpty();
+        return new Taken(
+                "the job " + other.job() + " of the process " + process.pid() + " on " + process.host(),
+                submits || !alive);
+    }
+
+    /** The commands of 0.5.0 and earlier wrote no claim, but the id of a submitted labelling. */
+    private Optional<Taken> byReleasedJob() {
+        return Optional.of(new JobOutput(folder))
+                .filter(any -> !owner.service().isEmpty())
+                .map(output -> output.owner(files))
+                .filter(job -> !job.isEmpty())
+                .flatMap(this::running)
+                .filter(run -> run.getWorkflowType().equals(JobKind.LABELLING.released))
+                .map(this::judgeRun)
+                .filter(Taken.class::isInstance)
+                .map(Taken.class::cast);
+    }
+
+    private Optional<WorkflowExecutionDescription> running(String job) {
+        return owner.service().isEmpty()
+                ? Optional.empty()
+                : new Jobs(client).find(job).filter(run -> run.getCloseTime() == null);
+    }
+
+    private synchronized Claim hold() {
+        held = Claim.write(files, folder, owner);
+        return held;
+    }
+
+    private synchronized void renew() {
+        try {
+            lost = held != null && !held.renew(files);
+        } catch (FlowCutException e) {
+            LOG.info("the claim on the output folder is renewed later: {}", e.getMessage());
+        }
+    }
+
+    /** @throws FlowCutException when this process stood still for so long that another job took the folder */
+    void check() {
+        if (lost) {
+            throw FlowCutException.storage(
+                    folder, "was deleted, or another job has taken it while this process stood still", null);
+        }
+    }
+
+    private synchronized void withdraw() {
+        if (held != null) {
+            Location file = held.file();
+            held = null;
+            files.delete(file);
+        }
+    }
+
+    /** Ends the claim of this process. */
+    @Override
+    public void close() {
+        renewal.shutdown();
+        try {
+            withdraw();
+        } catch (FlowCutException e) {
+            LOG.info("the claim on the output folder expires by itself: {}", e.getMessage());
+        }
+    }
+}
