@@ -7,6 +7,7 @@ Frame t of each video is dark, with a bright square whose corner is at x = 4 + 2
 
 import os
 import sys
+from decimal import Decimal
 from pathlib import Path
 
 import numpy as np
@@ -51,3 +52,11 @@ for name, level, odd, change in (("flash", 100, 0, 24000), ("faint-flash", 100, 
     Path(name).mkdir()
     for t, frame in enumerate(stack.astype(np.uint16)):
         Image.fromarray(frame).save(f"{name}/{t}.png")
+
+for name, start in (
+    ("decimal", pa.array([Decimal("0.50")], pa.decimal128(6, 2))),
+    ("time", pa.array([500], pa.time32("ms"))),
+    ("bytes", pa.array([b"0.5"])),
+    ("date", pa.array([5], pa.date32())),
+):
+    pq.write_table(pa.table({"path": ["gif/clip_1.gif"], "start": start, "region": [[0, 0, 8, 4]]}), f"{name}.parquet")

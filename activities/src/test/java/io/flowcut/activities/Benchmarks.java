@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.evaluation.davis.DavisEvaluator;
 import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.formats.benchmark.Clip;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.mask2former.Mask2FormerLearner;
@@ -151,7 +152,7 @@ public final class Benchmarks {
         Path davis = Golden.folder("davis");
         Clip judo = new Clip("judo", davis.resolve("gt/judo"));
         DavisEvaluator evaluator = new DavisEvaluator(DavisEvaluator.Task.UNSUPERVISED, DavisEvaluator.MAX_PROPOSALS);
-        time("davis", () -> evaluator.evaluate(List.of(judo), davis.resolve("pred")), 1, true);
+        time("davis", () -> evaluator.evaluate(List.of(judo), davis.resolve("pred"), new Pairing()), 1, true);
     }
 
     /** The preset tiny; nobody else's code trains this model. */

@@ -211,21 +211,21 @@ final class Push {
                                 one,
                                 model,
                                 outbox.last(runKey, DatasetLogged.class),
-                                folder -> uploadModel(runKey, folder)));
+                                folder -> uploadModel(runKey, model, folder)));
         server.registry()
                 .register(run, model, logged.map(LoggedModels.Model::id))
                 .ifPresent(leftOut::add);
     }
 
     /** A logged model has a folder of its own, beside those of the runs. */
-    private void uploadModel(String runKey, String folder) {
+    private void uploadModel(String runKey, ModelRegistered model, String folder) {
         for (TrackingEvent event :
                 outbox.all(runKey).stream().map(Outbox.Entry::event).distinct().toList()) {
-            if (event instanceof ArtifactLogged file && file.isOfModel()) {
+            if (event instanceof ArtifactLogged file && file.artifactPath().startsWith(model.artifactPath() + "/")) {
                 server.upload(
                         folder,
                         outbox.file(file),
-                        file.artifactPath().substring(ModelRegistered.FOLDER.length() + 1),
+                        file.artifactPath().substring(model.artifactPath().length() + 1),
                         alive);
             }
         }

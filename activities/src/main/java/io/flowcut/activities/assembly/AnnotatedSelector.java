@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +54,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the segments of a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset. Its masks have the score 1, like corrected tracks, and pass no filter: an object
@@ -73,6 +75,8 @@ final class AnnotatedSelector {
     /** The labels of each image, in the order in which the images were named. */
     private final Map<Source, List<Label>> byImage = new LinkedHashMap<>();
 
+    private final Map<Source, @Nullable String> sides = new HashMap<>();
+    private final List<String> warningsOfSplit = new ArrayList<>();
     private int read;
     private long empty;
     private long incomplete;
@@ -163,12 +167,7 @@ final class AnnotatedSelector {
             Parallel.forEach(group.get(0).location(), group, file -> measured.put(file, measure(file)));
             for (FileSystem.Entry file : group) {
                 for (Source image : stills.getOrDefault(file, List.of())) {
-                    addImage(
-                            set,
-                            file.location(),
-                            Objects.requireNonNull(measured.get(file)),
-                            List.copyOf(labels(image)),
-                            writer);
+                    addImage(set, file.location(), Objects.requireNonNull(measured.get(file)), image, writer);
                 }
             }
         }
@@ -201,7 +200,29 @@ final class AnnotatedSelector {
             }
             progress.finished(++read);
         }
-        return videos.values();
+        return onTheirSides(set, videos.values());
+    }
+
+    /** Notes the side of each image, and leaves out those that the dataset's own split does. */
+    private Collection<Map<Source, LabelFile>> onTheirSides(LabelSet set, Collection<Map<Source, LabelFile>> videos) {
+        List<Location> images = videos.stream()
+                .flatMap(video -> video.values().stream())
+                .map(LabelFile::location)
+                .toList();
+        GivenSplit split = new GivenSplit(storage.files(), place, set.folder().root(), images);
+        warningsOfSplit.addAll(split.warnings());
+        for (Map<Source, LabelFile> video : videos) {
+            video.forEach((image, file) -> {
+                if (split.leavesOut(file.location())) {
+                    set.counter().leaveOut("objects outside the split", objects(labels(image)));
+                } else {
+                    sides.put(image, split.side(file.location(), image.file().location()));
+                }
+            });
+            video.keySet().retainAll(sides.keySet());
+        }
+        videos.removeIf(Map::isEmpty);
+        return videos;
     }
 
     private void miss(LabelSet set, Source source) {
@@ -225,14 +246,15 @@ final class AnnotatedSelector {
         return !frame.objects().isEmpty();
     }
 
-    private void addImage(LabelSet set, Location file, Measured measured, List<Label> labels, SelectionWriter writer) {
+    private void addImage(LabelSet set, Location file, Measured measured, Source image, SelectionWriter writer) {
+        List<Label> labels = List.copyOf(labels(image));
         progress.finished(++read);
         FrameSize size = measured.size();
         AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, /* tracked= */ false);
         if (count(set, frame, labels)) {
             writer.add(frame.with(frame));
             String id = VideoIds.safe(Location.stem(file.name()));
-            String split = DatasetFiles.split(set.folder().root(), file);
+            String split = sides.get(image);
             writer.endVideo(id, file.uri(), measured.digest(), 1, size, frame.ignored(), split);
         }
     }
@@ -269,7 +291,7 @@ final class AnnotatedSelector {
             progress.finished(++read);
         });
         unpaired.values().forEach(frame -> writer.add(frame.with(frame)));
-        String split = DatasetFiles.split(set.folder().root(), first);
+        String split = sides.get(files.keySet().iterator().next());
         writer.endVideo(video.source().videoId(), folder.uri(), video.digest(), video.frames(), size, null, split);
     }
 
@@ -291,7 +313,7 @@ final class AnnotatedSelector {
     }
 
     private List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(warningsOfSplit);
         if (!missing.isEmpty()) {
             warnings.add(place + ": left out, since their images are missing or damaged: "
                     + FolderListing.some(missing, NAMED));

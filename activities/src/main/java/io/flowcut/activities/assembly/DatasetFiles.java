@@ -4,17 +4,13 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
-import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** What the files and folders of an annotated dataset tell: that it is one, and how it is split. */
+/** Tells an annotated dataset by its files and folders. */
 final class DatasetFiles {
     private static final Pattern LABELS = Pattern.compile("(?is).*\\.(json|txt|csv|ya?ml|names|xml)");
-    private static final Pattern SPLIT = Pattern.compile("(?i)(?:(train|training)|val|valid|validation|test)\\d*");
 
     private DatasetFiles() {}
 
@@ -44,22 +40,5 @@ final class DatasetFiles {
                 entry -> found[0] |= LABELS.matcher(entry.location().name()).matches()
                         && !("/" + entry.location().in(folder)).contains("/."));
         return found[0];
-    }
-
-    /** The side that the folders of the dataset put an image on, {@code train} or {@code val}; null where they do not say. */
-    static @Nullable String split(Location root, Location image) {
-        List<String> own = root.names();
-        List<String> names = image.parent().names();
-        int shared = 0;
-        while (shared < Math.min(own.size(), names.size()) && own.get(shared).equals(names.get(shared))) {
-            shared++;
-        }
-        return names.stream()
-                .skip(Math.max(0, shared - 1))
-                .map(SPLIT::matcher)
-                .filter(Matcher::matches)
-                .map(split -> split.group(1) == null ? "val" : "train")
-                .reduce((outer, inner) -> inner)
-                .orElse(null);
     }
 }

@@ -17,6 +17,7 @@ import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
@@ -87,8 +88,11 @@ record TrainingDataset(Storage storage) {
         if (val.videos.isEmpty()
                 && !request.config().confirm()
                 && request.config().valShare() > 0) {
-            warnings.add((videos.size() == 1 ? "only one video" : "all videos are copies or parts of one recording")
-                    + ": nothing is kept for validation");
+            warnings.add(Split.whyNone(videos.size()));
+        } else if (train.videos.stream()
+                .anyMatch(video -> Split.VAL.equals(video.video().split()))) {
+            warnings.add("images of a given validation side are trained on, since "
+                    + (request.config().valShare() == 0 ? "assembly.valShare is 0" : "no other side was given"));
         }
         Reviews reviews = new Reviews(storage.files(), request.selections());
         EvidenceWriter evidence = new EvidenceWriter();

@@ -28,7 +28,10 @@ record CorrectionFile(
         Set<String> left,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
-        Set<Integer> edges) {
+        Set<Integer> edges,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<Removal> removals) {
     /**
      * The video that corrections were made on.
      *
@@ -50,7 +53,13 @@ record CorrectionFile(
     }
 
     CorrectionFile(@Nullable Video video, Corrections corrections) {
-        this(video, corrections.tracks(), corrections.removed(), corrections.left(), corrections.edges());
+        this(
+                video,
+                corrections.tracks(),
+                corrections.removed(),
+                corrections.left(),
+                corrections.edges(),
+                corrections.removals());
     }
 
     /**
@@ -75,6 +84,7 @@ record CorrectionFile(
     }
 
     Corrections corrections() {
-        return new Corrections(tracks, removed, left, edges == null ? Set.of() : edges);
+        return new Corrections(
+                tracks, removed, left, edges == null ? Set.of() : edges, removals == null ? List.of() : removals);
     }
 }

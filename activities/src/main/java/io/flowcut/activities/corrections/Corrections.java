@@ -34,9 +34,14 @@ import java.util.stream.Stream;
  * @param removed masks of the tracks that these replaced, and of those that people deleted
  * @param left digests of the tracks that people saw and left as they are
  * @param edges frames at which a labelled range began or ended when people corrected it; they saw no labels beyond these
+ * @param removals why each track was removed; releases up to 0.5.0 did not record it
  */
 public record Corrections(
-        List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left, Set<Integer> edges) {
+        List<CheckedTrack> tracks,
+        List<List<TrackMask>> removed,
+        Set<String> left,
+        Set<Integer> edges,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Removal> removals) {
     /** What FlowCut's own tracks are called, and those that people gave no class. */
     public static final String OBJECT = ClassNames.NONE;
 
@@ -51,20 +56,36 @@ public record Corrections(
      * @param layers by frame, where it is not 0, which is the layer of all that FlowCut finds; a higher layer hides a lower one
      * @param openOn for an open track, the digest of the labelling that people saw; another one continues it, as {@link OpenTracks} says. Empty
      *     where all its masks stay
+     * @param madeOf the digests of the found or drawn tracks that edits have made it of; empty where a release up to 0.5.0 saved it
      */
     public record CheckedTrack(
             Track track,
             String category,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Integer> layers,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) String openOn) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String openOn,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> madeOf) {
         public CheckedTrack {
+            madeOf = madeOf == null ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(madeOf));
             openOn = openOn == null ? "" : openOn;
             // JSON of a track on layer 0 has none.
             layers = layers == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(layers));
         }
 
         public CheckedTrack(Track track, String category, Map<Integer, Integer> layers) {
-            this(track, category, layers, "");
+            this(track, category, layers, "", Set.of());
+        }
+
+        CheckedTrack with(Track other) {
+            return new CheckedTrack(other, category, layers, openOn, madeOf);
+        }
+
+        CheckedTrack from(Set<String> origins) {
+            return new CheckedTrack(track, category, layers, openOn, origins);
+        }
+
+        /** What an edit of this track is made of. */
+        Set<String> origins() {
+            return madeOf.isEmpty() ? EditOrigins.unrecorded(masks()) : madeOf;
         }
 
         int id() {
@@ -100,6 +121,7 @@ public record Corrections(
 
     public Corrections {
         tracks = distinct(tracks);
+        removals = removals == null ? List.of() : List.copyOf(removals);
         // Equal corrections are the same JSON.
         left = Collections.unmodifiableSet(new TreeSet<>(left));
         // JSON of videos that were labelled whole has none.
@@ -109,6 +131,11 @@ public record Corrections(
     /** Corrections of a video that was labelled whole. */
     public Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left) {
         this(tracks, removed, left, Set.of());
+    }
+
+    /** Corrections that are only applied, and never restored. */
+    public Corrections(List<CheckedTrack> tracks, List<List<TrackMask>> removed, Set<String> left, Set<Integer> edges) {
+        this(tracks, removed, left, edges, List.of());
     }
 
     /** Earlier versions stored the pieces of a cut track one by one, with the same number. */
@@ -153,7 +180,7 @@ public record Corrections(
         List<Track> free = new Corrections(all, List.of(), left, edges).mergeAsStored(found);
         free.removeIf(track -> staying.contains(track.id()) || isLeft(track.masks()));
         all.addAll(OpenTracks.continued(open, free, labelling));
-        return new Corrections(all, removed, left, edges);
+        return new Corrections(all, removed, left, edges, removals);
     }
 
     static Set<Integer> numbers(List<CheckedTrack> tracks) {

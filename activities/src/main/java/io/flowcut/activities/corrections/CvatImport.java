@@ -155,6 +155,8 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
         earlier.tracks().forEach(one -> checkedBefore.put(one.id(), one));
         List<CheckedTrack> checked = new ArrayList<>();
         List<List<TrackMask>> removed = new ArrayList<>(earlier.removed());
+        List<Removal> removals = new ArrayList<>(earlier.removals());
+        ImportedOrigins origins = new ImportedOrigins(matches, checkedBefore);
         Set<String> left = new HashSet<>();
         Set<Integer> ids = new HashSet<>(known.tracks().keySet());
         int corrected = 0;
@@ -180,6 +182,7 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
             }
             if (!same) {
                 before.ifPresent(track -> removed.add(track.masks()));
+                before.ifPresent(track -> removals.add(origins.removal(track, match)));
             }
             if (match.masks().isEmpty()) {
                 deleted += before.isPresent() ? 1 : 0;
@@ -188,17 +191,21 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
             }
             int id = before.map(Track::id).orElseGet(() -> Corrections.free(ids));
             // A model's masks that nobody touched do not become a person's.
-            CheckedTrack now = earlierCheck
+            CheckedTrack made = earlierCheck
                     .filter(one -> same && !has(Option.APPROVE))
-                    .map(one -> new CheckedTrack(one.track(), category, layers, one.openOn()))
+                    .map(one -> new CheckedTrack(one.track(), category, layers, one.openOn(), one.madeOf()))
                     .orElseGet(() -> CheckedTrack.of(id, match.masks(), category, layers));
+            CheckedTrack now = earlierCheck
+                    .filter(one -> same)
+                    .map(one -> made.from(one.madeOf()))
+                    .orElseGet(() -> origins.recorded(made, match));
             checked.add(now);
             added += before.isEmpty() ? 1 : 0;
             corrected += before.isPresent() && earlierCheck.filter(now::equals).isEmpty() ? 1 : 0;
         }
         Optional<Corrections> changed = corrected + added + deleted == 0
                 ? Optional.empty()
-                : Optional.of(new Corrections(checked, removed, left));
+                : Optional.of(new Corrections(checked, removed, left, Set.of(), removals));
         return new Result(changed, corrected, added, deleted, outdated, kept, deletedChecked);
     }
 

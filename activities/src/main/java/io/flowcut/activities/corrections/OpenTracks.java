@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +25,7 @@ final class OpenTracks {
     private OpenTracks() {}
 
     /** @param first whether it is the first of a person's masks in its track */
-    private record Mark(int id, String category, boolean first) {}
+    private record Mark(int id, String category, boolean first, Set<String> madeOf) {}
 
     /** A found mask in a checked track, where the score 1 stands for a person's. */
     static TrackMask found(TrackMask mask) {
@@ -35,7 +36,8 @@ final class OpenTracks {
         Map<TrackMask, Mark> marks = new HashMap<>();
         for (CheckedTrack one : open) {
             List<TrackMask> own = one.own();
-            own.forEach(mask -> marks.put(mask, new Mark(one.id(), one.category(), mask.equals(own.get(0)))));
+            Set<String> origins = one.origins();
+            own.forEach(mask -> marks.put(mask, new Mark(one.id(), one.category(), mask.equals(own.get(0)), origins)));
         }
         // The numbers of the tracks all of whose masks are one object.
         Set<Integer> bound = new HashSet<>();
@@ -62,8 +64,11 @@ final class OpenTracks {
                             .map(mask -> marks.containsKey(mask) ? mask : found(mask))
                             .toList();
                     String category = classes.isEmpty() ? Corrections.OBJECT : classes.get(0);
+                    Set<String> madeOf = held.stream()
+                            .flatMap(mark -> mark.madeOf().stream())
+                            .collect(Collectors.toSet());
                     id.ifPresent(number -> continued.add(
-                            new CheckedTrack(new Track(number, 1, masks), category, Map.of(), labelling)));
+                            new CheckedTrack(new Track(number, 1, masks), category, Map.of(), labelling, madeOf)));
                 }
             }
             if (bound.size() == before) {

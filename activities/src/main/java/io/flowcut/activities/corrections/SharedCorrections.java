@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,11 @@ final class SharedCorrections {
     private final Map<String, Corrections> others;
     private final List<Borrowed> borrowed = new ArrayList<>();
 
+    /** The removals of the other parts, each with the form in which this one has it. */
+    private final Map<Removal, Removal> removals = new LinkedHashMap<>();
+
+    private final BiPredicate<String, List<TrackMask>> belongs;
+
     /** Its own, and the borrowed ones as they are shown. */
     private final List<CheckedTrack> tracks;
 
@@ -39,9 +45,17 @@ final class SharedCorrections {
             Optional<Corrections> own, Map<String, Corrections> others, BiPredicate<String, List<TrackMask>> belongs) {
         this.own = own;
         this.others = others;
+        this.belongs = belongs;
         tracks = new ArrayList<>(own.orElse(Corrections.NONE).tracks());
         Set<Integer> ids = Corrections.numbers(tracks);
         others.forEach((file, corrections) -> {
+            Set<String> shown = corrections.removed().stream()
+                    .filter(masks -> belongs.test(file, masks))
+                    .map(Corrections::digest)
+                    .collect(Collectors.toSet());
+            corrections
+                    .removals()
+                    .forEach(one -> removals.put(one, shown.contains(one.masks()) ? one : one.elsewhere()));
             NearbyTracks<CheckedTrack> earlier = new NearbyTracks<>(tracks, CheckedTrack::masks);
             for (CheckedTrack stored : corrections.tracks()) {
                 Track track = stored.track();
@@ -49,8 +63,7 @@ final class SharedCorrections {
                 List<TrackMask> masks = earlier.without(track.masks());
                 if (!masks.isEmpty() && belongs.test(file, masks)) {
                     int id = ids.add(track.id()) ? track.id() : Corrections.free(ids);
-                    CheckedTrack here = new CheckedTrack(
-                            new Track(id, track.score(), masks), stored.category(), stored.layers(), stored.openOn());
+                    CheckedTrack here = stored.with(new Track(id, track.score(), masks));
                     tracks.add(here);
                     borrowed.add(new Borrowed(file, stored, here));
                 }
@@ -75,7 +88,12 @@ final class SharedCorrections {
         }
         // What was left as it is in another part may have been deleted in this one.
         return new Corrections(
-                tracks, List.copyOf(removed), own.map(Corrections::left).orElse(left), edges);
+                tracks,
+                List.copyOf(removed),
+                own.map(Corrections::left).orElse(left),
+                edges,
+                Stream.concat(own.orElse(Corrections.NONE).removals().stream(), removals.values().stream())
+                        .toList());
     }
 
     /** The numbers here of the tracks of some files. */
@@ -99,7 +117,9 @@ final class SharedCorrections {
         others.values().forEach(other -> removed.removeAll(other.removed()));
         Set<Integer> allEdges = new HashSet<>(edges);
         own.ifPresent(stored -> allEdges.addAll(stored.edges()));
-        return new Corrections(kept, removed, edited.left(), allEdges);
+        List<Removal> recorded = new ArrayList<>(edited.removals());
+        recorded.removeAll(removals.values());
+        return new Corrections(kept, removed, edited.left(), allEdges, recorded);
     }
 
     Set<String> otherFiles() {
@@ -121,6 +141,16 @@ final class SharedCorrections {
         changed.removeAll(all().removed());
         edited.tracks().stream().filter(one -> !tracks.contains(one)).forEach(one -> changed.add(one.masks()));
         Set<String> left = changed.stream().anyMatch(concerns) ? Set.of() : stored.left();
-        return new Corrections(kept, stored.removed(), left, stored.edges());
+        // What was restored here is no longer removed there.
+        List<Removal> recorded = new ArrayList<>(stored.removals());
+        recorded.removeIf(one -> removals.containsKey(one) && !edited.removals().contains(removals.get(one)));
+        Set<String> before = stored.removals().stream().map(Removal::masks).collect(Collectors.toSet());
+        List<List<TrackMask>> restored =
+                new ArrayList<>(others.getOrDefault(file, Corrections.NONE).removed());
+        restored.removeAll(edited.removed());
+        restored.removeIf(masks -> !belongs.test(file, masks) && !before.contains(Corrections.digest(masks)));
+        List<List<TrackMask>> removed = new ArrayList<>(stored.removed());
+        removed.removeAll(restored);
+        return new Corrections(kept, removed, left, stored.edges(), recorded);
     }
 }

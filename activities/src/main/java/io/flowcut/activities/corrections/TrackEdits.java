@@ -46,6 +46,7 @@ public final class TrackEdits {
     private final Map<Integer, CheckedTrack> checked = new TreeMap<>();
     private final List<List<TrackMask>> removed = new ArrayList<>();
 
+    private final List<Removal> removals = new ArrayList<>();
     private final List<Track> found;
     private final boolean learned;
 
@@ -71,6 +72,8 @@ public final class TrackEdits {
         tracks.clear();
         checked.clear();
         removed.clear();
+        removals.clear();
+        removals.addAll(earlier.removals());
         earlier.merge(found).forEach(track -> tracks.put(track.id(), track));
         earlier.tracks().forEach(one -> checked.put(one.id(), one));
         removed.addAll(earlier.removed());
@@ -94,16 +97,53 @@ public final class TrackEdits {
     }
 
     private void vouchForAll(int id, String category) {
-        store(id, CheckedTrack.of(id, masks(id), category, Map.of()).masks(), category, layers(id), /* open= */ false);
+        store(
+                id,
+                CheckedTrack.of(id, masks(id), category, Map.of()).masks(),
+                category,
+                layers(id),
+                /* open= */ false,
+                origins(id));
     }
 
     public void delete(int id) {
+        remove(id, origins(id), /* deleted= */ true);
+    }
+
+    private void remove(int id, Set<String> madeOf, boolean deleted) {
         // A mark that is taken back says nothing against its object.
-        if (!isMarkedOnly(id)) {
+        boolean mark = isMarkedOnly(id);
+        if (!mark) {
             removed.add(track(id).masks());
+        }
+        if (!mark || deleted) {
+            removals.add(new Removal(
+                    mark ? "" : Corrections.digest(track(id).masks()),
+                    madeOf,
+                    deleted,
+                    deleted ? checked.get(id) : null));
         }
         tracks.remove(id);
         checked.remove(id);
+    }
+
+    private Set<String> origins(int id) {
+        return Optional.ofNullable(checked.get(id))
+                .map(CheckedTrack::origins)
+                .orElseGet(() -> EditOrigins.found(track(id).masks()));
+    }
+
+    private Set<String> origins(List<Integer> ids) {
+        return ids.stream().flatMap(id -> origins(id).stream()).collect(Collectors.toSet());
+    }
+
+    /** The tracks that {@link #restore} would remove, if that rests on a guess; else none. */
+    public List<Track> removedOnAGuess(List<Integer> ids) {
+        EditOrigins record = new EditOrigins(corrections(), found);
+        Set<String> origins = record.of(ids);
+        return EditOrigins.areUncertain(origins)
+                ? record.madeOf(origins).stream().map(CheckedTrack::named).toList()
+                : List.of();
     }
 
     /** Takes back all that people did to some tracks, and to those that these were joined with, split from or swapped with. */
@@ -113,13 +153,14 @@ public final class TrackEdits {
         if (own.isEmpty()) {
             throw badInput("restore", "nobody has corrected these tracks");
         }
-        takeBack(new EditOrigins(corrections()).without(own));
+        EditOrigins record = new EditOrigins(corrections(), found);
+        takeBack(record.without(record.of(own)));
     }
 
     /** Brings back the tracks that people deleted. */
     public void restoreDeleted() {
         Corrections now = corrections();
-        Corrections rest = new EditOrigins(now).withoutDeletions();
+        Corrections rest = new EditOrigins(now, found).withoutDeletions(tracks.keySet());
         if (rest.equals(now)) {
             throw badInput("restore", "this video has no deleted track");
         }
@@ -143,14 +184,15 @@ public final class TrackEdits {
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
         Map<Integer, Integer> layers = new HashMap<>();
         String category = Corrections.OBJECT;
+        Set<String> madeOf = origins(ids);
         boolean marks = ids.stream().allMatch(this::isMarkedOnly);
         for (int id : ids) {
             masks(id).forEach((frame, mask) -> masks.merge(frame, mask, Rle::or));
             layers(id).forEach((frame, layer) -> layers.merge(frame, layer, Math::max));
             category = category.equals(Corrections.OBJECT) ? track(id).className() : category;
-            delete(id);
+            remove(id, madeOf, /* deleted= */ false);
         }
-        put(ids.get(0), masks, category, layers, marks);
+        put(ids.get(0), masks, category, layers, marks, madeOf);
     }
 
     /** Makes a new track of the masks from a frame on. */
@@ -159,8 +201,8 @@ public final class TrackEdits {
         if (frame <= masks.firstKey() || frame > masks.lastKey()) {
             throw badInput("track " + id, "it is not seen on both sides of this frame");
         }
-        put(free(), masks.tailMap(frame, true), track(id).className(), layers(id), /* open= */ false);
-        reshape(id, masks.headMap(frame, false), layers(id));
+        put(free(), masks.tailMap(frame, true), track(id).className(), layers(id), /* open= */ false, origins(id));
+        reshape(id, masks.headMap(frame, false), layers(id), origins(id));
     }
 
     /** Gives each of two tracks the masks of the other from a frame on. The classes stay with the numbers. */
@@ -174,9 +216,10 @@ public final class TrackEdits {
             throw badInput("swap", "the tracks are not seen on both sides of this frame");
         }
         List<Map<Integer, Integer>> layers = ids.stream().map(this::layers).toList();
+        Set<String> madeOf = origins(ids);
         for (int own = 0; own < 2; own++) {
             NavigableMap<Integer, Rle> mixed = swapped(masks.get(own), masks.get(1 - own), frame);
-            reshape(ids.get(own), mixed, swapped(layers.get(own), layers.get(1 - own), frame));
+            reshape(ids.get(own), mixed, swapped(layers.get(own), layers.get(1 - own), frame), madeOf);
         }
     }
 
@@ -192,18 +235,30 @@ public final class TrackEdits {
         if (!masks.keySet().removeIf(frame -> first <= frame && frame < end)) {
             throw badInput("track " + id, "it has no mask in these frames");
         }
-        reshape(id, masks, layers(id));
+        if (masks.isEmpty()) {
+            delete(id);
+        } else {
+            reshape(id, masks, layers(id), origins(id));
+        }
     }
 
     /** Gives a track other masks in some frames; an empty one ends it there. */
     public void mend(int id, Map<Integer, Rle> drawn) {
+        if (visible(drawn).isEmpty() && drawn.keySet().containsAll(masks(id).keySet())) {
+            delete(id);
+        } else {
+            replaceMasks(id, drawn);
+        }
+    }
+
+    private void replaceMasks(int id, Map<Integer, Rle> drawn) {
         NavigableMap<Integer, Rle> masks = masks(id);
         // In a shorter track, the mask may be all that tells which found track it replaces.
         if (isOpen(id) && drawn.size() == 1 && visible(drawn).size() == 1 && (masks.size() > 3 || isMarkedOnly(id))) {
             vouch(id, track(id).className(), drawn);
         } else {
             masks.putAll(drawn);
-            reshape(id, visible(masks), layers(id));
+            reshape(id, visible(masks), layers(id), origins(id));
         }
     }
 
@@ -235,7 +290,14 @@ public final class TrackEdits {
             throw badInput("the new track", "it has no mask");
         }
         int id = free();
-        put(id, masks, Corrections.OBJECT, Map.of(), drawn.size() == 1);
+        put(
+                id,
+                masks,
+                Corrections.OBJECT,
+                Map.of(),
+                drawn.size() == 1,
+                EditOrigins.drawn(
+                        CheckedTrack.of(id, masks, Corrections.OBJECT, Map.of()).masks()));
         return id;
     }
 
@@ -245,7 +307,8 @@ public final class TrackEdits {
         int id = add(drawn);
         masks.keySet().retainAll(drawn.keySet());
         drawn.forEach((frame, object) -> masks.computeIfPresent(frame, (key, mask) -> rest(mask, List.of(object))));
-        mend(from, masks);
+        checked.computeIfPresent(id, (same, part) -> part.from(origins(from)));
+        replaceMasks(from, masks);
         return id;
     }
 
@@ -318,7 +381,8 @@ public final class TrackEdits {
                 .filter(track -> !checked.containsKey(track.id()))
                 .map(track -> Corrections.digest(track.masks()))
                 .collect(Collectors.toSet());
-        return new Corrections(List.copyOf(checked.values()), List.copyOf(removed), left);
+        return new Corrections(
+                List.copyOf(checked.values()), List.copyOf(removed), left, Set.of(), List.copyOf(removals));
     }
 
     private static NavigableMap<Integer, Rle> visible(Map<Integer, Rle> drawn) {
@@ -327,20 +391,26 @@ public final class TrackEdits {
         return masks;
     }
 
-    private void reshape(int id, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> layers) {
+    private void reshape(int id, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> layers, Set<String> madeOf) {
         String category = track(id).className();
-        delete(id);
+        remove(id, madeOf, /* deleted= */ false);
         if (!masks.isEmpty()) {
-            put(id, masks, category, layers, /* open= */ false);
+            put(id, masks, category, layers, /* open= */ false, madeOf);
         }
     }
 
-    private void put(int id, Map<Integer, Rle> masks, String category, Map<Integer, Integer> layers, boolean open) {
+    private void put(
+            int id,
+            Map<Integer, Rle> masks,
+            String category,
+            Map<Integer, Integer> layers,
+            boolean open,
+            Set<String> madeOf) {
         List<TrackMask> all = new ArrayList<>();
         masks.forEach((frame, mask) -> all.add(new TrackMask(frame, mask, scores.getOrDefault(mask, 1.0))));
         Map<Integer, Integer> own = new HashMap<>(layers);
         own.keySet().retainAll(masks.keySet());
-        store(id, all, category, own, open);
+        store(id, all, category, own, open, madeOf);
     }
 
     /** Makes some masks of a track a person's, and leaves the others as they are. */
@@ -349,12 +419,18 @@ public final class TrackEdits {
         Map<Integer, TrackMask> masks = new TreeMap<>();
         track(id).masks().forEach(mask -> masks.put(mask.frame(), fresh ? OpenTracks.found(mask) : mask));
         sure.forEach((frame, mask) -> masks.put(frame, new TrackMask(frame, mask, 1)));
-        store(id, List.copyOf(masks.values()), category, layers(id), fresh || isOpen(id));
+        store(id, List.copyOf(masks.values()), category, layers(id), fresh || isOpen(id), origins(id));
     }
 
-    private void store(int id, List<TrackMask> masks, String category, Map<Integer, Integer> layers, boolean open) {
+    private void store(
+            int id,
+            List<TrackMask> masks,
+            String category,
+            Map<Integer, Integer> layers,
+            boolean open,
+            Set<String> madeOf) {
         labelling = open && labelling.isEmpty() ? Corrections.labelling(found) : labelling;
-        CheckedTrack now = new CheckedTrack(new Track(id, 1, masks), category, layers, open ? labelling : "");
+        CheckedTrack now = new CheckedTrack(new Track(id, 1, masks), category, layers, open ? labelling : "", madeOf);
         checked.put(id, now);
         tracks.put(id, now.named());
     }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.evaluation;
 
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
@@ -8,6 +9,7 @@ import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.PackedDataset;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
@@ -27,7 +29,13 @@ import org.jspecify.annotations.Nullable;
  * layout has them, so that both layouts get the same metrics. Any other path is passed on.
  */
 public final class Predictions implements AutoCloseable {
+    private final Pairing pairing = new Pairing();
     private @Nullable WorkFolder work;
+
+    /** How these predictions are paired with the ground truth. */
+    public Pairing pairing() {
+        return pairing;
+    }
 
     /** The YouTube-VIS file of a path. */
     public Path annotations(Path given) {
@@ -65,8 +73,14 @@ public final class Predictions implements AutoCloseable {
 
     private Path unpack(PackedFolder packed, Set<String> names) {
         PackedDataset dataset = new PackedDataset(packed);
+        // The evaluator pairs them again, and notes the empty folders of the others.
+        Set<String> wanted = Set.copyOf(new Pairing()
+                .videos(names, ComputedList.of(dataset.videos(), LabelledVideo::name))
+                .values());
+        dataset.videos()
+                .forEach(video -> folder().resolve(video.fileName()).toFile().mkdir());
         List<LabelledVideo> videos = dataset.videos().stream()
-                .filter(video -> names.contains(video.name()))
+                .filter(video -> wanted.contains(video.name()))
                 .toList();
         if (videos.isEmpty()) {
             throw FlowCutException.badInput(

@@ -2,8 +2,9 @@ package io.flowcut.activities.evaluation;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.formats.benchmark.CellTracking;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.LabelMap;
@@ -115,24 +116,24 @@ public final class TrackEvaluation {
      */
     public static Result of(Path truth, Path found) {
         try (Predictions predictions = new Predictions()) {
-            return of(truth, Optional.empty(), predictions.masksOfVideo(found));
+            return of(truth, Optional.empty(), predictions.masksOfVideo(found), predictions.pairing());
         }
     }
 
     /** @param ignored folder of masks of the places that do not count, for some of the frames */
-    public static Result of(Path truth, Optional<Path> ignored, Path found) {
+    public static Result of(Path truth, Optional<Path> ignored, Path found, Pairing pairing) {
         MaskFolder trueMasks = new MaskFolder(truth);
         MaskFolder foundMasks = new MaskFolder(found);
-        Map<String, String> foundNames = new HashMap<>();
-        foundMasks.names().forEach(name -> foundNames.put(CellTracking.numbered(name), name));
+        Map<String, String> foundNames =
+                pairing.frameNames(Location.of(found).name(), trueMasks.names(), foundMasks.names());
         Optional<MaskFolder> ignoredMasks = ignored.map(MaskFolder::new);
-        if (trueMasks.names().stream().map(CellTracking::numbered).noneMatch(foundNames::containsKey)) {
+        if (foundNames.isEmpty()) {
             throw badInput(truth, "no file is named as a frame of " + found);
         }
         TrackEvaluation evaluation = new TrackEvaluation();
         FrameSize size = foundMasks.size();
         for (String frame : trueMasks.names()) {
-            String tracks = foundNames.get(CellTracking.numbered(frame));
+            String tracks = foundNames.get(frame);
             if (tracks == null) {
                 throw badInput(
                         found.resolve(frame + ".png"), "missing; every frame of the ground truth needs an image");

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -33,6 +34,8 @@ public final class OutputFolder {
     private final boolean exports;
     /** What is remembered already: an export may have a hundred thousand files in one folder. */
     private final Set<String> remembered = ConcurrentHashMap.newKeySet();
+
+    private Consumer<String> touched = path -> {};
 
     /** @param uri a path, a {@code file:} URI or {@code s3://bucket/prefix} */
     public OutputFolder(FileSystem files, String uri) {
@@ -58,6 +61,12 @@ public final class OutputFolder {
     /** The same on a disk or in S3. */
     public static OutputFolder ofExports(FileSystem files, Location folder) {
         return new OutputFolder(files, folder, /* exports= */ true);
+    }
+
+    /** Tells a listener, on any thread, the path of each file that is written or asked for from now on. */
+    public OutputFolder telling(Consumer<String> listener) {
+        touched = listener;
+        return this;
     }
 
     /** The folder of an exported file. */
@@ -154,6 +163,7 @@ public final class OutputFolder {
     }
 
     private Location resolve(String path) {
+        touched.accept(path);
         if (exports && remembered.add(path.replaceFirst("/.*", "/"))) {
             OwnOutputs.exported(files, root, path);
         }

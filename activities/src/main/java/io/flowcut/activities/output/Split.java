@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,7 +38,13 @@ public final class Split {
 
     /** What programs that cut a recording into files append to its name. */
     private static final Pattern PART = Pattern.compile(
-            "(?i)(?<=[^/])(?:(?:[-_.]|%20)(?:part|chunk|segment)(?:[-_]|%20)?\\d+|-Scene-\\d{3}|_\\d{6}_\\d{6}(?<=/[-\\w]{25}))(?=\\.\\w+$)");
+            "(?i)(?<=[^/])(?:(?:[-_.]|%20)(?:part|chunk|segment)(?:[-_]|%20)?\\d+|-Scene-\\d{3})(?=\\.\\w+$)");
+
+    /** As Kinetics names its clips: a YouTube id, and the seconds at which the clip begins and ends. */
+    private static final Pattern EXCERPT = Pattern.compile("(.*/[-\\w]{11})_(0\\d{5})_(0\\d{5})(\\.\\w+)");
+
+    /** Two numbers that differ by more are rather a date and a time. */
+    private static final int LONGEST_EXCERPT_SECONDS = 300;
 
     /**
      * @param content the same for all ranges and regions of one video, such as its digest
@@ -64,12 +71,13 @@ public final class Split {
         this.seed = seed;
     }
 
-    /** The contents of the videos for validation. A dataset that has both sides keeps them. */
+    /** The contents of the videos for validation. A dataset's own validation side is kept, unless nothing else is there to train on. */
     public Set<String> validation(List<Video> videos) {
         if (share == 0) {
             return Set.of();
         }
-        boolean given = hasSide(videos, TRAIN) && hasSide(videos, VAL);
+        boolean given = hasSide(videos, VAL)
+                && videos.stream().anyMatch(video -> !video.side().equals(Optional.of(VAL)));
         List<Video> validation = new ArrayList<>();
         List<List<Video>> withObjects = new ArrayList<>();
         List<List<Video>> empty = new ArrayList<>();
@@ -93,6 +101,20 @@ public final class Split {
         return validation.stream().map(Video::content).collect(Collectors.toSet());
     }
 
+    private static String recording(String uri) {
+        Matcher clip = EXCERPT.matcher(uri);
+        int seconds = clip.matches() ? Integer.parseInt(clip.group(3)) - Integer.parseInt(clip.group(2)) : 0;
+        return seconds > 0 && seconds <= LONGEST_EXCERPT_SECONDS
+                ? clip.group(1) + clip.group(4)
+                : PART.matcher(uri).replaceFirst("");
+    }
+
+    /** Why nothing was kept of so many videos with objects, although a share was asked for. */
+    public static String whyNone(long videos) {
+        return (videos <= 1 ? "only one video" : "all videos are copies or parts of one recording")
+                + ": nothing is kept for validation";
+    }
+
     private static boolean hasSide(List<Video> videos, String side) {
         return videos.stream().anyMatch(video -> video.side().equals(Optional.of(side)));
     }
@@ -107,8 +129,7 @@ public final class Split {
         };
         videos.stream()
                 .filter(video -> video.frames() > 1)
-                .forEach(video ->
-                        link.accept(video.content(), PART.matcher(video.uri()).replaceFirst("")));
+                .forEach(video -> link.accept(video.content(), recording(video.uri())));
         linkCopies(
                 byContent.keySet().stream()
                         .map(content -> byContent.get(content).get(0))

@@ -83,4 +83,12 @@ class SplitTest {
     void aSingleVideoValidatesWhereHalfOrMoreAreAskedFor() {
         assertThat(new Split(0.5, 0).validation(List.of(video("a", "a", true)))).containsExactly("a");
     }
+
+    @Test
+    void dailyFilesAreNoClipsOfOneYouTubeVideo() {
+        assertThat(sides(
+                        video("a", "camera_gate_240110_120000.mp4", true),
+                        video("b", "camera_gate_240111_120000.mp4", true)))
+                .containsOnly(Set.of("a"), Set.of("b"));
+    }
 }

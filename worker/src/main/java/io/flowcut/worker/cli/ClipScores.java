@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.evaluation.Predictions;
 import io.flowcut.activities.evaluation.TrackAp;
@@ -10,6 +11,7 @@ import io.flowcut.activities.evaluation.TrackEvaluation.Result;
 import io.flowcut.activities.evaluation.TrackEvaluation.TrackScore;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.PackedDataset;
 import java.nio.file.Files;
@@ -31,6 +33,7 @@ final class ClipScores {
     private static final String ALL = "all clips";
 
     private final int clips;
+    private final List<String> notes;
     private final Map<String, Result> results = new TreeMap<>();
 
     /** Empty where no annotations.json beside the masks gives the scores of the tracks. */
@@ -43,21 +46,25 @@ final class ClipScores {
      */
     ClipScores(List<Clip> truth, Path found) {
         clips = truth.size();
+        Map<String, Result> byVideoId = new TreeMap<>();
         try (Predictions predictions = new Predictions()) {
             Path all = predictions.masks(found, truth);
+            Map<String, Path> paired = FrameFiles.predictionsOf(truth, all, predictions.pairing());
             for (Clip clip : truth) {
-                Path folder = all.resolve(clip.name());
-                Path own = Files.isDirectory(folder) ? folder : all.resolve(clip.name() + ".tif");
-                if (Files.exists(own)) {
-                    results.put(clip.name(), TrackEvaluation.of(clip.masks(), clip.ignored(), own));
+                Path own = paired.get(clip.name());
+                if (own != null) {
+                    Result result = TrackEvaluation.of(clip.masks(), clip.ignored(), own, predictions.pairing());
+                    results.put(clip.name(), result);
+                    byVideoId.put(Location.of(own).name(), result);
                 }
             }
+            notes = predictions.pairing().notes();
         }
         if (results.isEmpty()) {
             throw badInput(found, "no folder is named like a clip of the ground truth");
         }
         ap = scoredTracks(found).stream()
-                .mapToDouble(labels -> TrackAp.of(results, labels))
+                .mapToDouble(labels -> TrackAp.of(byVideoId, labels))
                 .findFirst();
     }
 
@@ -123,6 +130,7 @@ final class ClipScores {
         StringJoiner others = new StringJoiner(", ");
         ofTracks().forEach((name, value) -> others.add(name + " " + rounded(value)));
         terminal.printf("%s%n%d of %d clips scored%n", others, results.size(), clips);
+        notes.forEach(terminal::note);
     }
 
     private static Object rounded(Number value) {

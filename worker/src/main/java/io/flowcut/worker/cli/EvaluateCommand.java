@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.evaluation.Predictions;
 import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -96,7 +98,12 @@ final class EvaluateCommand extends BaseCommand {
                 track("tracks", truth, predicted, scores.metrics());
                 return;
             }
-            TrackEvaluation.Result found = TrackEvaluation.of(truth, predicted);
+            TrackEvaluation.Result found;
+            try (Predictions predictions = new Predictions()) {
+                found = TrackEvaluation.of(
+                        truth, Optional.empty(), predictions.masksOfVideo(predicted), predictions.pairing());
+                predictions.pairing().notes().forEach(this::note);
+            }
             printf("%d frames with truth%n", found.frames());
             Object best = found.bestTrack().isPresent() ? found.bestTrack().getAsInt() : "none";
             printf("best single track: IoU %.3f (track %s)%n", found.bestTrackIou(), best);

@@ -98,13 +98,15 @@ final class EvaluateDavisCommand extends BaseCommand {
         require(fitsPalette, "--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         try (Predictions predictions = new Predictions()) {
             evaluate(predictions);
+            predictions.pairing().notes().forEach(this::note);
         }
     }
 
     private void evaluate(Predictions predictions) {
         if (year == 2016) {
             List<Clip> clips = DatasetFinder.davis2016(truth, split.name());
-            SingleObjectScores scores = new SingleObjectScores(clips, predictions.masks(found, clips));
+            SingleObjectScores scores =
+                    new SingleObjectScores(clips, predictions.masks(found, clips), predictions.pairing());
             scores.print(terminal());
             sheet.ifPresent(scores::drawWorstFrames);
             output.write(scores.json(), terminal());
@@ -114,8 +116,8 @@ final class EvaluateDavisCommand extends BaseCommand {
         var layout = semiSupervised ? DatasetFinder.SEMI_SUPERVISED : DatasetFinder.UNSUPERVISED;
         List<Clip> sequences = DatasetFinder.davis(truth, layout, split.name().orElse("val"));
         Task task = semiSupervised ? Task.SEMI_SUPERVISED : Task.UNSUPERVISED;
-        DavisResult result =
-                new DavisEvaluator(task, maxProposals).evaluate(sequences, predictions.masks(found, sequences));
+        DavisResult result = new DavisEvaluator(task, maxProposals)
+                .evaluate(sequences, predictions.masks(found, sequences), predictions.pairing());
         print(result);
         output.write(json(result), terminal());
         track(semiSupervised ? "davisSemiSupervised" : "davis", truth, found, result.metrics());

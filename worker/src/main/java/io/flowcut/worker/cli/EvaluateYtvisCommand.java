@@ -46,8 +46,9 @@ final class EvaluateYtvisCommand extends BaseCommand {
         VisFile annotations = VisFile.open(truth);
         YtvisEvaluator.Result result;
         try (Predictions predictions = new Predictions()) {
-            result = new YtvisEvaluator()
-                    .evaluate(annotations, VisFile.openResults(predictions.annotations(found), annotations));
+            VisFile results = VisFile.openResults(predictions.annotations(found), annotations);
+            result = new YtvisEvaluator().evaluate(annotations, results);
+            results.notes().forEach(this::note);
         }
         print(result, annotations);
         output.write(json(result), terminal());

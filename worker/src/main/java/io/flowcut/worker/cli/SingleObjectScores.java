@@ -8,13 +8,15 @@ import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Choice;
 import io.flowcut.activities.evaluation.davis.SingleObjectEvaluator.Sequence;
 import io.flowcut.activities.evaluation.davis.WorstFrames;
 import io.flowcut.activities.formats.benchmark.Clip;
+import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.output.OutputFolder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What {@code flowcut evaluate davis --year 2016} prints and draws. */
 final class SingleObjectScores {
@@ -22,16 +24,16 @@ final class SingleObjectScores {
     private static final List<Choice> CHOICES = List.of(Choice.values());
 
     private final int ofTruth;
-    private final Path found;
+
     private final List<Sequence> sequences;
 
     /** Scores those sequences of the truth that have a folder among the found ones. */
-    SingleObjectScores(List<Clip> truth, Path found) {
+    SingleObjectScores(List<Clip> truth, Path found, Pairing pairing) {
         ofTruth = truth.size();
-        this.found = found;
+        Map<String, Path> paired = FrameFiles.predictionsOf(truth, found, pairing);
         sequences = truth.stream()
-                .filter(clip -> Files.isDirectory(found.resolve(clip.name())))
-                .map(clip -> new SingleObjectEvaluator().evaluate(clip, found.resolve(clip.name())))
+                .flatMap(clip -> Stream.ofNullable(paired.get(clip.name()))
+                        .map(own -> new SingleObjectEvaluator().evaluate(clip, own, pairing)))
                 .toList();
         if (sequences.isEmpty()) {
             throw badInput(found, "no folder is named like a sequence of the ground truth");
@@ -95,6 +97,6 @@ final class SingleObjectScores {
 
     void drawWorstFrames(Path sheet) {
         Path file = sheet.toAbsolutePath().normalize();
-        OutputFolder.around(file).write(file.getFileName().toString(), new WorstFrames().process(sequences, found));
+        OutputFolder.around(file).write(file.getFileName().toString(), new WorstFrames().process(sequences));
     }
 }

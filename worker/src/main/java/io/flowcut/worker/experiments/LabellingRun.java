@@ -154,6 +154,9 @@ record LabellingRun(RunSummary summary, Location out) {
 
     Map<String, Number> metrics() {
         Map<String, Number> metrics = new LinkedHashMap<>(RunTracking.fields(summary.counts()));
+        if (summary.duplicateRows() > 0) {
+            metrics.put("duplicateRows", summary.duplicateRows());
+        }
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());
         // A fixed camera has no optical flow, whose frames count otherwise.

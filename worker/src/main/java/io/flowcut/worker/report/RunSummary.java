@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * @param models the models that the labels were computed with; empty where no step uses one
  * @param config section, then key, then effective value
  * @param videos the labelled videos, in the order of the manifest; iterating may read them from the store
- * @param failures the skipped videos (the first 100)
+ * @param failures the skipped videos, and the faulty rows of lists
+ * @param duplicateRows the rows of lists that repeat an earlier one
  * @param doubts the videos whose labels may be wrong; {@code warnings} ends with the same in words
  */
 @JsonInclude(Include.NON_NULL)
@@ -71,6 +72,7 @@ public record RunSummary(
         List<String> warnings,
         DoubtRanking doubts,
         List<FailedVideo> failures,
+        @JsonInclude(Include.NON_DEFAULT) int duplicateRows,
         Iterable<Video> videos,
         Map<String, Map<String, Object>> config) {
     /** Version of the layout that this program writes. */

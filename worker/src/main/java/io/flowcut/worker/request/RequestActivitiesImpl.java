@@ -175,7 +175,8 @@ final class RequestActivitiesImpl implements RequestActivities {
                     .labelFile()
                     .uri();
             String run = published.folder().resolve(OutputNames.SUMMARY).uri();
-            return new LabelResult(summary.state(), summary.counts(), summary.failures(), warnings, annotations, run);
+            return new LabelResult(
+                    summary.state(), summary.counts(), staged.result().failures(), warnings, annotations, run);
         });
     }
 

@@ -3,11 +3,14 @@ package io.flowcut.worker.review;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,8 +40,12 @@ record Edit(Action action, List<Target> targets) {
 
     record Delete() implements Action {}
 
-    /** Takes back the corrections of some tracks, or without tracks the deletions of a video. */
-    record Restore() implements Action {}
+    /**
+     * Takes back the corrections of some tracks, or without tracks the deletions of a video.
+     *
+     * @param confirmed whether the person has answered the {@link Question}
+     */
+    record Restore(boolean confirmed) implements Action {}
 
     /** @param name {@code object} takes a person's name back */
     record Name(String name) implements Action {}
@@ -66,7 +73,10 @@ record Edit(Action action, List<Target> targets) {
             tracks.forEach(edits::delete);
         } else if (action instanceof Restore && tracks.isEmpty()) {
             edits.restoreDeleted();
-        } else if (action instanceof Restore) {
+        } else if (action instanceof Restore restore) {
+            if (!restore.confirmed()) {
+                askAbout(edits.removedOnAGuess(tracks));
+            }
             edits.restore(tracks);
         } else if (action instanceof Name name) {
             String category = spelled(name.name(), classes);
@@ -90,6 +100,21 @@ record Edit(Action action, List<Target> targets) {
             } else {
                 edits.markIncomplete(List.of(new FrameRange(from, to)));
             }
+        }
+    }
+
+    private static void askAbout(List<Track> removed) {
+        if (!removed.isEmpty()) {
+            String tracks = removed.stream()
+                    .map(track -> "track %d (%s, %s)"
+                            .formatted(
+                                    track.id(),
+                                    track.className(),
+                                    Markdown.count(track.masks().size(), "frame")))
+                    .collect(Collectors.joining(", "));
+            throw new Question(
+                    "An earlier version of FlowCut saved these corrections without what they were made of. Judging by their masks, restoring removes "
+                            + tracks + ", and brings back what FlowCut found in their place.");
         }
     }
 

@@ -122,6 +122,8 @@ final class Routes extends Handler.Abstract {
         try {
             Function<Request, Object> route = routes.get(request.getMethod() + " " + path);
             return route == null ? file(request, path) : answer(route.apply(request));
+        } catch (Question e) {
+            return Reply.text(HttpStatus.PRECONDITION_REQUIRED_428, String.valueOf(e.getMessage()));
         } catch (Conflict e) {
             return Reply.text(HttpStatus.CONFLICT_409, String.valueOf(e.getMessage()));
         } catch (FlowCutException e) {

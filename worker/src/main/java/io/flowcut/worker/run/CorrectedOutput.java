@@ -247,7 +247,13 @@ public final class CorrectedOutput {
                 double seconds = start.summary().path("seconds").asDouble();
                 Instant ended = start.started().plusMillis(Math.round(1000 * seconds));
                 String prompts = start.summary().path("promptsPath").asText();
-                SummaryWriter summary = new SummaryWriter(staging, start.name(), settings, labelledBy, prompts);
+                SummaryWriter summary = new SummaryWriter(
+                        staging,
+                        start.name(),
+                        settings,
+                        labelledBy,
+                        prompts,
+                        start.summary().path("duplicateRows").asInt());
                 if (report == Report.WRITTEN) {
                     summary.write(result, start.started(), ended);
                 } else {

@@ -15,6 +15,7 @@ import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.video.input.KnownVideos;
+import io.flowcut.activities.video.input.UnusedRows;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.api.LabelRequest;
@@ -46,6 +47,7 @@ public final class LearningInputs {
     private static final String PROMPTS_PLACE = OutputNames.OWN + "/prompts-place.json";
 
     private final RequestedLabels labels;
+    private UnusedRows unused = UnusedRows.NONE;
     private final FlowCutConfig worker;
     private final Storage storage;
     private final FileSystem files;
@@ -129,7 +131,7 @@ public final class LearningInputs {
         Optional<String> name = asked.name().map(all -> all + "-given");
         LabelRequest request = new LabelRequest(asked.inputs(), given.uri(), Map.of(), name, /* replace= */ true);
         RequestedLabels first = new RequestedLabels(request, labels.run(), labels.preparation());
-        return new Found(first.openFound(taught, config), labels.openFound(videos.own(), config));
+        return new Found(first.openFound(taught, config), labels.openFound(videos.own(), unused, config));
     }
 
     /** The videos that have prompts or corrections. */
@@ -296,6 +298,7 @@ public final class LearningInputs {
     private Videos find(PipelineConfig config, List<SourceVideo> ofSource, Set<String> corrected) {
         KnownVideos known = new StoredLabels(storage).videos(output);
         Preparation.Inputs inputs = labels.preparation().resolve(asked.inputs(), config, known);
+        unused = inputs.unused();
         List<SourceVideo> earlier = ofSource.stream()
                 .filter(video -> config.prompts().given() || corrected.contains(video.digest()))
                 .toList();
@@ -313,7 +316,8 @@ public final class LearningInputs {
         }
         Map<String, String> prompts = new HashMap<>(inputs.prompts());
         namesakes.inputs().forEach(video -> prompts.putIfAbsent(video.videoId(), ""));
-        Preparation.Found found = labels.preparation().withPrompts(new Preparation.Inputs(all, prompts), config);
+        Preparation.Found found =
+                labels.preparation().withPrompts(new Preparation.Inputs(all, prompts, UnusedRows.NONE), config);
         known.write(files, output);
         found.keepSummaries(files, output);
         int own = inputs.videos().size();

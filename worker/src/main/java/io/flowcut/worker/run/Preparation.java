@@ -16,6 +16,7 @@ import io.flowcut.activities.propose.prompts.PromptReader;
 import io.flowcut.activities.video.arena.ArenaRegions;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
+import io.flowcut.activities.video.input.UnusedRows;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Turns inputs into the request of a labelling. Its manifest, prompts and classes go to the store.
@@ -48,8 +50,9 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     DatasetRequest request(LabelJob job, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known = new StoredLabels(storage).videos(folder);
-        Found found = withPrompts(resolve(job.inputs(), config, known), config);
-        DatasetRequest request = request(job.name(), found.videos(), config, output);
+        Inputs inputs = resolve(job.inputs(), config, known);
+        Found found = withPrompts(inputs, config);
+        DatasetRequest request = request(job.name(), found.videos(), inputs.unused(), config, output);
         check.accept(request);
         LayoutAdvice.of(found.videos(), config.dataset(), storage.files()).ifPresent(notes);
         known.write(storage.files(), folder);
@@ -60,11 +63,16 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     /** Writes to the store again what {@link #request} wrote there for the same inputs, and nothing to the output folder. */
     public void restore(List<String> inputs, PipelineConfig config, String output) {
         KnownVideos known = new StoredLabels(storage).videos(Location.of(output));
-        request("", withPrompts(resolve(inputs, config, known), config).videos(), config, output);
+        Inputs found = resolve(inputs, config, known);
+        request("", withPrompts(found, config).videos(), found.unused(), config, output);
     }
 
     /** The request for videos that were found. */
-    DatasetRequest request(String name, List<VideoSource> videos, PipelineConfig config, String output) {
+    DatasetRequest request(
+            String name, List<VideoSource> found, UnusedRows unused, PipelineConfig config, String output) {
+        // Faulty rows come first, so that a job with too many of them fails at once.
+        List<VideoSource> videos =
+                Stream.concat(unused.faulty().stream(), found.stream()).toList();
         PipelineConfig withClasses = JobClasses.read(config, storage);
         try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
             videos.forEach(video -> sink.write(Json.line(video)));
@@ -78,7 +86,8 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
                     attributes,
                     Optional.empty(),
                     newer,
-                    promptsPath(config));
+                    promptsPath(config),
+                    unused.duplicates());
         }
     }
 
@@ -103,14 +112,14 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     }
 
     /** @param prompts the path of the prompts of single videos, by their ids, in place of {@code prompts.path}; an empty one gives a video none */
-    record Inputs(List<VideoSource> videos, Map<String, String> prompts) {}
+    record Inputs(List<VideoSource> videos, Map<String, String> prompts, UnusedRows unused) {}
 
     Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
         InputResolver resolver = new InputResolver(storage, config.footage());
 
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
         List<VideoSource> videos = resolver.resolve(inputs, known, progress);
-        return new Inputs(regions.apply(videos, progress), resolver.prompts());
+        return new Inputs(regions.apply(videos, progress), resolver.prompts(), resolver.unusedRows());
     }
 
     Found withPrompts(Inputs inputs, PipelineConfig config) {

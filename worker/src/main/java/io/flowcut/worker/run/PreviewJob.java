@@ -50,8 +50,8 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         Preparation preparation = job.preparation();
         FileSystem files = job.storage().files();
         Location output = job.output().place();
-        Preparation.Found found =
-                preparation.withPrompts(preparation.resolve(whole.inputs(), config, new KnownVideos()), config);
+        Preparation.Inputs inputs = preparation.resolve(whole.inputs(), config, new KnownVideos());
+        Preparation.Found found = preparation.withPrompts(inputs, config);
         found.keepSummaries(files, output);
         List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);
@@ -86,8 +86,8 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
             job.notes().accept("the prompts on their frames: " + drawn);
         }
         Instant submitted = Instant.now();
-        DatasetRequest request =
-                preparation.request(whole.name(), chosen, config, job.output().uri());
+        DatasetRequest request = preparation.request(
+                whole.name(), chosen, inputs.unused(), config, job.output().uri());
         return Submissions.labelling(job, whole.untracked(), request, result -> {
             LabelJob.Labelled sample = result.labelled(Optional.empty());
             double seconds = sample.summary().seconds()

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
+import io.flowcut.activities.video.input.UnusedRows;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
@@ -54,7 +55,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
             videos.replaceAll(video ->
                     new VideoSource(video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty()));
         }
-        return openFound(videos, pipeline);
+        return openFound(videos, new UnusedRows(List.of(), first.duplicateRows()), pipeline);
     }
 
     /** A list of its own. */
@@ -65,7 +66,11 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     }
 
     public OpenedLabels openFound(List<VideoSource> videos, PipelineConfig pipeline) {
-        return open(pipeline, (job, staging) -> preparation.request(job.name(), videos, pipeline, staging));
+        return openFound(videos, UnusedRows.NONE, pipeline);
+    }
+
+    OpenedLabels openFound(List<VideoSource> videos, UnusedRows unused, PipelineConfig pipeline) {
+        return open(pipeline, (job, staging) -> preparation.request(job.name(), videos, unused, pipeline, staging));
     }
 
     /** @param request is given the job and its staging folder */

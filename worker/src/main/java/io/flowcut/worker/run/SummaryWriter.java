@@ -41,6 +41,7 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.FrameRange;
@@ -68,6 +69,7 @@ final class SummaryWriter {
     private final FlowCutConfig config;
     private final String labelledBy;
     private final String promptsPath;
+    private final int duplicateRows;
     private final RunFolder.Staging outputs;
     private final Storage storage;
     private final Location folder;
@@ -78,7 +80,7 @@ final class SummaryWriter {
     }
 
     SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy) {
-        this(outputs, name, config, labelledBy, Preparation.promptsPath(config.pipeline()));
+        this(outputs, name, config, labelledBy, Preparation.promptsPath(config.pipeline()), 0);
     }
 
     /** For a job that may have been started in another directory. */
@@ -88,10 +90,18 @@ final class SummaryWriter {
                 request.name(),
                 worker.with(request.config()),
                 request.config().labelledBy(),
-                request.promptsPath());
+                request.promptsPath(),
+                request.duplicateRows());
     }
 
-    SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy, String promptsPath) {
+    SummaryWriter(
+            RunFolder.Staging outputs,
+            String name,
+            FlowCutConfig config,
+            String labelledBy,
+            String promptsPath,
+            int duplicateRows) {
+        this.duplicateRows = duplicateRows;
         this.promptsPath = promptsPath;
         this.name = name;
         this.config = config;
@@ -178,9 +188,20 @@ final class SummaryWriter {
                 GpuUse.of(result.stats(), config.pipeline()),
                 warnings(result, labelled, doubts),
                 doubts,
-                result.failures(),
+                failures(result),
+                duplicateRows,
                 () -> Streams.stream(labelled).map(described).iterator(),
                 ConfigSchema.sections(ConfigSchema.keys(config)));
+    }
+
+    /** A result names only the first ones. */
+    private List<FailedVideo> failures(DatasetResult result) {
+        return result.failures().size() == result.failedVideos()
+                ? result.failures()
+                : new Outcomes(storage.artifacts())
+                        .from(0, result.outcomes())
+                        .flatMap(outcome -> outcome.failure().stream())
+                        .toList();
     }
 
     private static DoubtRanking rank(Iterable<VideoResult> labelled, VideoDetails details) {

@@ -1,5 +1,6 @@
 // The tracks as the server has them, and the edits that change them. Requests go one after the other, in the order of the keys pressed.
 import { Refusal, get, post, report, tell } from "./api.js";
+import { choose } from "./questions.js";
 
 /** @import { Place } from "../report/zoom.js" */
 
@@ -164,16 +165,27 @@ class Store extends EventTarget {
   edit(action, tracks, text, video) {
     return this.save(async () => {
       const videos = [...new Set([...(video ? [video] : []), ...tracks.map((track) => track.video)])];
-      const send = () => {
+      const send = (sent = action) => {
         const targets = videos.map((id) => ({
           video: id,
           revision: this.videos.get(id)?.revision,
           tracks: tracks.filter((track) => track.video === id).map((track) => this.#present(track).id),
         }));
-        return post("edit", { edit: { action, targets }, since: this.#version });
+        return post("edit", { edit: { action: sent, targets }, since: this.#version });
       };
       /** @type {State} */
       const state = await send().catch(async (error) => {
+        if (error.status === 428) {
+          // The question is about the first video that has one.
+          if (videos.length > 1)
+            throw new Refusal(400, "Restore corrections of an earlier version one video at a time.");
+          const answer = await choose("Remove these tracks?", error.message, {
+            "": "Keep them",
+            remove: "Remove them",
+          });
+          if (!answer) throw new Refusal(400, "Nothing was restored.");
+          return send({ ...action, confirmed: true });
+        }
         if (error.status !== 409) throw error;
         // The queue or another tab has changed the video. That is no obstacle if it left these tracks alone.
         const seen = tracks.map((track) => facts(this.#present(track)));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.testing.MakersPython;
 import io.flowcut.activities.testing.S3Server;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flowcut dataset assemble} with the datasets of other tools. */
 @Tag("slow")
@@ -273,5 +276,60 @@ class AnnotatedDatasetsTest extends CommandTest {
         assertThat(refusal("tracks")).contains("holds MOTChallenge text", "flowcut label --prompts");
         assertThat(refusal("alone")).contains("its images were not found", "a.txt");
         assertThat(refusal("turned")).contains("c.png: 64x48 pixels, but its labels are for 48x64");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "train: fit.txt\nval: lists/check.txt",
+                "train: [../one/images, /elsewhere/two/images]\nval: three/images",
+                "ImageSets",
+                "COCO"
+            })
+    void aSplitIsKeptHoweverTheDatasetStatesIt(String statement) throws IOException {
+        for (String name : List.of("one", "two", "three", "four")) {
+            image("set/" + name + "/images/" + name + ".jpg");
+            if (!statement.equals("COCO")) {
+                text("set/" + name + "/labels/" + name + ".txt", "0" + TRIANGLE);
+            } else if (!name.equals("four")) {
+                text("set/instances_" + name + (name.equals("three") ? "_val.json" : "_train.json"), """
+        {"images": [{"id": 1, "file_name": "%s/images/%<s.jpg", "width": 64, "height": 48}], "categories": [{"id": 1, "name": "dog"}],
+         "annotations": [{"image_id": 1, "category_id": 1, "segmentation": [[0, 0, 60, 0, 30, 40]]}]}""".formatted(
+                                name));
+            }
+        }
+        if (statement.equals("ImageSets")) {
+            text("set/ImageSets/Segmentation/train.txt", "one\ntwo\n");
+            text("set/ImageSets/Segmentation/val.txt", "three\n");
+        } else if (!statement.equals("COCO")) {
+            text("set/data.yaml", statement + "\nnames: [dog]\n");
+            text("set/fit.txt", "./one/images/one.jpg\r\nC:\\set\\two\\images\\two.jpg\r\n");
+            text("set/lists/check.txt", "../three/images/three.jpg\n");
+        }
+
+        succeed("dataset", "assemble", path("set"), "--out", path("dataset"), "--set=assembly.valShare=0.9");
+
+        assertThat(json("dataset/train.json").findValuesAsText("source_video")).containsExactly("one", "two");
+        assertThat(json("dataset/val.json").findValuesAsText("source_video")).containsExactly("three");
+        assertThat(out.toString().contains("on no side of its split: four.jpg")).isEqualTo(!statement.equals("COCO"));
+    }
+
+    @Test
+    void mmdetectionsConverterTakesAnExportWithAClassThatIsNotTrainedOn() throws Exception {
+        writeYolo();
+        text("yolo/labels/train/b.txt", "1" + TRIANGLE);
+        text("yolo/labels/val/a.txt", "0" + TRIANGLE);
+        succeed("dataset", "assemble", path("yolo"), "--out", path("dataset"));
+        succeed("export", path("dataset"), "--format=ytvis-frames", "--out", path("frames"));
+        assertThat(err.toString()).contains("fails on them: cat");
+
+        MakersPython.run("FLOWCUT_REFERENCE_PYTHON", "/io/flowcut/worker/cli/convert_mmdet.py", folder);
+
+        JsonNode valid = json("converted/youtube_vis_2021_valid.json");
+        assertThat(valid.get("categories").findValuesAsText("name")).containsExactly("dog", "cat");
+        assertThat(json("frames/valid/instances.json").findValuesAsText("category_id"))
+                .containsOnly("2");
+        assertThat(json("converted/youtube_vis_2021_train.json").findValuesAsText("category_id"))
+                .containsOnly("1");
     }
 }

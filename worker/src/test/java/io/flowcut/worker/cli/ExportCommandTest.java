@@ -103,4 +103,15 @@ class ExportCommandTest extends CommandTest {
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
         assertThat(printed).endsWith("every tool reads the labels as they are\n");
     }
+
+    @Test
+    void exportingAgainRemovesTheEarlierMasksOfAVideoAndNamesWhatElseIsThere() throws IOException {
+        for (String mask : List.of("long/pen/0", "long/pen/1", "long/tank/0", "short/pen/0", "again/pen/own")) {
+            write(mask + ".png", 2, 1, 0);
+        }
+        succeed("export", path("long"), "--format=davis", "--out", path("again"));
+        succeed("export", path("short"), "--format=davis", "--out", path("again"));
+        assertThat(folder.resolve("again/pen").toFile().list()).containsExactlyInAnyOrder("0.png", "own.png");
+        assertThat(err.toString()).contains("not of this export: pen/own.png, tank/");
+    }
 }

@@ -52,6 +52,7 @@ public class RunTrackingTest {
             List.of(),
             DoubtRanking.NONE,
             List.of(),
+            0,
             List.of(),
             Map.of("flow", Map.of("stride", 2), "ncut", Map.of("tau", 0.2), "training", Map.of("steps", 9)));
 

@@ -154,6 +154,7 @@ class HtmlReportTest {
                 List.of("one oddity"),
                 DoubtRanking.NONE,
                 List.of(new FailedVideo("bad", "BadInput", "bad.mp4: has no frames")),
+                0,
                 lines,
                 Map.of("ncut", Map.of("tau", 0.2)));
     }

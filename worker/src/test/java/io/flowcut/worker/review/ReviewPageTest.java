@@ -12,6 +12,7 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.service.ProgramProcess;
 import java.io.IOException;
@@ -807,6 +808,27 @@ window.fetch = async (url, options) => {
             browser.click("#restore");
             browser.press("The deletions in " + FIRST);
             browser.awaitCount(".tile", 4);
+        }
+    }
+
+    @Test
+    void restoringTheCorrectionsOfAnEarlierReleaseSaysWhatItRemovesAndAsks(@TempDir Path released) throws Exception {
+        Path labels = TestData.unpackRelease("a24d72ef", released).resolve("labels");
+        try (Reviewed review = new Reviewed(labels.toString())) {
+            browser.open(review.address);
+            browser.awaitCount(".tile", 2);
+            browser.click(tile("clip", 1));
+            browser.click("#restore");
+            browser.press("Those of 1 selected track");
+            browser.await("dialog[open]", "restoring removes track 1 (object, 12 frames)");
+            browser.press("Remove them");
+            Reviewed.await(
+                    "the whole track",
+                    () -> tracks(labels.resolve("annotations.json"), "clip")
+                                    .get(1)
+                                    .findValues("counts")
+                                    .size()
+                            == 30);
         }
     }
 }

@@ -13,8 +13,10 @@ import io.flowcut.mlflow.NoUploader;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
@@ -194,6 +196,7 @@ class WholeExperimentTest {
             outbox.append(key, new ArtifactLogged(file.toString(), "model/" + name));
         }
         outbox.append(key, new ModelRegistered("old", "model", "", "val/AP50", Optional.of(value), "d", Map.of()));
+        outbox.append(key, new RunEnded(TrackingEvent.Status.FINISHED, 2));
         assertThat(new Tracking(environment(), new NoUploader())
                         .push(outbox, () -> {})
                         .trouble())

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param newerVideos whether the manifest or the recorded outcomes have added fields. A worker of 913ce73d would fail the job when it
  *     reads them from the store; it cannot read a request that says so, and leaves the job to a newer one.
  * @param promptsPath {@code prompts.path} as an absolute path, for run.json; the job's id has it as it was given
+ * @param duplicateRows the rows of its lists that repeat an earlier one, for run.json
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record DatasetRequest(
@@ -29,7 +30,8 @@ public record DatasetRequest(
         boolean searchAttributes,
         Optional<DatasetCheckpoint> resumeFrom,
         @Added boolean newerVideos,
-        @Added String promptsPath) {
+        @Added String promptsPath,
+        @Added int duplicateRows) {
     public DatasetRequest {
         promptsPath = promptsPath == null ? "" : promptsPath;
         if (videos < 0) {
@@ -47,7 +49,7 @@ public record DatasetRequest(
             boolean searchAttributes,
             Optional<DatasetCheckpoint> resumeFrom,
             boolean newerVideos) {
-        this(name, manifest, videos, config, output, searchAttributes, resumeFrom, newerVideos, "");
+        this(name, manifest, videos, config, output, searchAttributes, resumeFrom, newerVideos, "", 0);
     }
 
     /** The same request under another name, or for another folder. */
@@ -61,24 +63,52 @@ public record DatasetRequest(
                 searchAttributes,
                 resumeFrom,
                 newerVideos,
-                promptsPath);
+                promptsPath,
+                duplicateRows);
     }
 
     /** The same request for other videos or settings. */
     public DatasetRequest of(ArtifactRef otherManifest, int count, PipelineConfig settings) {
         return new DatasetRequest(
-                name, otherManifest, count, settings, output, searchAttributes, resumeFrom, newerVideos, promptsPath);
+                name,
+                otherManifest,
+                count,
+                settings,
+                output,
+                searchAttributes,
+                resumeFrom,
+                newerVideos,
+                promptsPath,
+                duplicateRows);
     }
 
     /** The same request without what earlier runs have done. */
     public DatasetRequest fromTheStart() {
         return new DatasetRequest(
-                name, manifest, videos, config, output, searchAttributes, Optional.empty(), newerVideos, promptsPath);
+                name,
+                manifest,
+                videos,
+                config,
+                output,
+                searchAttributes,
+                Optional.empty(),
+                newerVideos,
+                promptsPath,
+                duplicateRows);
     }
 
     public DatasetRequest resumingFrom(DatasetCheckpoint state, boolean newerOutcomes) {
         boolean newer = newerVideos || newerOutcomes;
         return new DatasetRequest(
-                name, manifest, videos, config, output, searchAttributes, Optional.of(state), newer, promptsPath);
+                name,
+                manifest,
+                videos,
+                config,
+                output,
+                searchAttributes,
+                Optional.of(state),
+                newer,
+                promptsPath,
+                duplicateRows);
     }
 }

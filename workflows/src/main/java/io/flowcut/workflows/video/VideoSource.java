@@ -60,21 +60,31 @@ public record VideoSource(
      * @param stack whether the video is a TIFF stack, which workers that cannot read one thus leave to others
      * @param earlier whether a stack or a folder is read as it was before masks, channels and the planes of OME were told from frames. That is
      *     asked only for labels that were made then
+     * @param fault why the row of a list that it stands for cannot be labelled; else empty
      */
     public record Choice(
             FootageConfig settings,
             Map<String, ArtifactRef> masks,
             @Added boolean stack,
-            @Added boolean earlier) implements Strict {
+            @Added boolean earlier,
+            @Added String fault)
+            implements Strict {
         public static final Choice DEFAULT = new Choice(FootageConfig.DEFAULT, Map.of(), /* stack= */ false);
 
         public Choice {
+            fault = fault == null ? "" : fault;
             masks = Collections.unmodifiableMap(new TreeMap<>(masks));
         }
 
         public Choice(FootageConfig settings, Map<String, ArtifactRef> masks, boolean stack) {
-            this(settings, masks, stack, /* earlier= */ false);
+            this(settings, masks, stack, /* earlier= */ false, "");
         }
+    }
+
+    /** Stands for a faulty row of a list, which so is counted and reported like any video that is skipped. */
+    public static VideoSource faulty(String videoId, String uri, String fault) {
+        Choice choice = new Choice(FootageConfig.DEFAULT, Map.of(), /* stack= */ false, /* earlier= */ false, fault);
+        return new VideoSource(videoId, uri, Optional.empty(), Optional.of(choice), Optional.empty());
     }
 
     public FootageConfig settings() {
@@ -100,7 +110,12 @@ public record VideoSource(
     }
 
     private VideoSource with(FootageConfig settings, boolean stack, boolean earlier) {
-        Choice changed = new Choice(settings, choice.orElse(Choice.DEFAULT).masks(), stack, earlier);
+        Choice changed = new Choice(
+                settings,
+                choice.orElse(Choice.DEFAULT).masks(),
+                stack,
+                earlier,
+                choice.orElse(Choice.DEFAULT).fault());
         return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts, planVersion);
     }
 

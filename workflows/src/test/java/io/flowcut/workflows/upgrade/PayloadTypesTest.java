@@ -61,6 +61,7 @@ public class PayloadTypesTest {
             "RequestActivities$OpenedLabels.untracked",
             // Only run.json has it.
             "DatasetRequest.promptsPath",
+            "DatasetRequest.duplicateRows",
             // Counts for the summary.
             "AssemblyResult.read",
             "AssembleResult.read",

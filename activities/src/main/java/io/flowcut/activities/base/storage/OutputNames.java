@@ -67,6 +67,9 @@ public final class OutputNames {
     public static final String IMPORT = OWN + "/import.json";
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";
+    /** The exported files that lie in folders below this one, a path a line. */
+    public static final String EXPORTED_FILES = OWN + "/exported-files";
+
     /** A file for the job that owns the folder now, and for each that is asking for it. */
     public static final String CLAIMS = OWN + "/claims";
 

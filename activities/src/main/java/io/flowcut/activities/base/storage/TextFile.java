@@ -135,7 +135,7 @@ public final class TextFile {
     /** The one that most lines have outside quotes. A table of one column may have commas in a few of its cells. */
     private static char separator(String text) {
         List<String> lines = text.lines()
-                .filter(line -> !line.isBlank())
+                .filter(line -> !line.isBlank() && !line.startsWith("# "))
                 .limit(LINES_SAMPLED)
                 .map(line -> line.replaceAll("\"[^\"]*\"", ""))
                 .toList();

@@ -7,6 +7,7 @@ import io.flowcut.activities.evaluation.davis.DavisResult.Subject;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.LabelMap;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,18 +48,20 @@ public record DavisEvaluator(Task task, int maxProposals) {
      * @throws FlowCutException of type BadInput when an image is missing, unreadable or of another size than its truth,
      *     or holds a label that is too high
      */
-    public DavisResult evaluate(List<Clip> truth, Path found) {
-        Stream<DavisResult.Sequence> sequences = truth.stream().map(clip -> evaluate(clip, found.resolve(clip.name())));
+    public DavisResult evaluate(List<Clip> truth, Path found, Pairing pairing) {
+        Map<String, Path> paired = FrameFiles.predictionsOf(truth, found, pairing);
+        Stream<DavisResult.Sequence> sequences = truth.stream()
+                .map(clip -> evaluate(clip, paired.getOrDefault(clip.name(), found.resolve(clip.name())), pairing));
         return new DavisResult(task, sequences.toList());
     }
 
-    private DavisResult.Sequence evaluate(Clip sequence, Path folder) {
+    private DavisResult.Sequence evaluate(Clip sequence, Path folder, Pairing pairing) {
         if (!Files.isDirectory(folder)) {
             throw badInput(folder, "no such folder; every sequence of the ground truth needs one");
         }
         MaskFolder masks = new MaskFolder(sequence.masks());
         List<String> names = masks.names();
-        Function<String, Path> found = FrameFiles.maskOf(folder);
+        Function<String, Path> found = FrameFiles.maskOf(folder, names, pairing);
         LabelMap start = masks.read(names.get(0));
         int objects = start.highest(start.voidLabel() - 1);
         int skipped = task == Task.SEMI_SUPERVISED ? 1 : 0;

@@ -6,6 +6,7 @@ import io.flowcut.activities.evaluation.davis.DavisResult.Subject;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.objects.LabelMap;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +36,12 @@ public final class SingleObjectEvaluator {
         }
     }
 
-    /** @param frames names of the frames that count */
-    public record Sequence(Clip clip, List<String> frames, Subject first, Subject all, Subject best) {
+    /**
+     * @param frames names of the frames that count
+     * @param found gives the predicted mask of each
+     */
+    public record Sequence(
+            Clip clip, List<String> frames, Function<String, Path> found, Subject first, Subject all, Subject best) {
 
         public String name() {
             return clip.name();
@@ -58,14 +63,14 @@ public final class SingleObjectEvaluator {
      * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when an image is missing, unreadable or of
      *     another size than its truth, or no frame counts
      */
-    public Sequence evaluate(Clip clip, Path found) {
+    public Sequence evaluate(Clip clip, Path found, Pairing pairing) {
         MaskFolder masks = new MaskFolder(clip.masks());
         List<String> files = masks.names();
         if (files.size() < 3) {
             throw badInput(clip.masks(), files.size() + " frames, of which the first and the last do not count");
         }
         List<String> counted = files.subList(1, files.size() - 1);
-        Function<String, Path> foundMask = FrameFiles.maskOf(found);
+        Function<String, Path> foundMask = FrameFiles.maskOf(found, files, pairing);
         List<Frame> frames = counted.parallelStream()
                 .map(file -> compare(masks.read(file).asOneObject(), foundMask.apply(file)))
                 .toList();
@@ -73,7 +78,7 @@ public final class SingleObjectEvaluator {
         int highest = tracks.stream().mapToInt(FrameScores::found).max().orElse(0);
         Subject all = Subject.of(frames.stream().map(Frame::together).toList(), 0, 0);
         Subject best = DavisEvaluator.assigned(tracks, 1, highest).get(0);
-        return new Sequence(clip, counted, Subject.of(tracks, 0, 0), all, best);
+        return new Sequence(clip, counted, foundMask, Subject.of(tracks, 0, 0), all, best);
     }
 
     private static Frame compare(LabelMap truth, Path foundFile) {

@@ -23,10 +23,9 @@ import java.util.stream.IntStream;
  * all tracks in colour and a white line along the true object.
  */
 public final class WorstFrames {
-    private record Cell(Clip clip, String frame, double region) {}
+    private record Cell(Clip clip, String frame, Path found, double region) {}
 
-    /** @param found folder of the found masks, with a folder for each sequence */
-    public byte[] process(List<Sequence> sequences, Path found) {
+    public byte[] process(List<Sequence> sequences) {
         List<Cell> cells = new ArrayList<>();
         for (Sequence sequence : sequences) {
             int frames = sequence.frames().size();
@@ -35,19 +34,23 @@ public final class WorstFrames {
         }
         cells.sort(Comparator.comparingDouble(Cell::region));
         ContactSheet sheet = new ContactSheet();
-        cells.forEach(cell -> draw(sheet, cell, found));
+        cells.forEach(cell -> draw(sheet, cell));
         return sheet.png();
     }
 
     private static void addWorst(List<Cell> cells, Sequence sequence, int from, int to) {
         List<Double> region = sequence.first().regionPerFrame();
         IntStream.range(from, to)
-                .mapToObj(i -> new Cell(sequence.clip(), sequence.frames().get(i), region.get(i)))
+                .mapToObj(i -> new Cell(
+                        sequence.clip(),
+                        sequence.frames().get(i),
+                        sequence.found().apply(sequence.frames().get(i)),
+                        region.get(i)))
                 .min(Comparator.comparingDouble(Cell::region))
                 .ifPresent(cells::add);
     }
 
-    private static void draw(ContactSheet sheet, Cell cell, Path found) {
+    private static void draw(ContactSheet sheet, Cell cell) {
         Clip clip = cell.clip();
         LabelMap object = new MaskFolder(clip.masks()).read(cell.frame()).asOneObject();
         // The frame at the size of its masks; grey where there is no image.
@@ -61,7 +64,7 @@ public final class WorstFrames {
         }
         graphics.dispose();
         MaskOverlay overlay = new MaskOverlay(image);
-        Path tracks = FrameFiles.maskOf(found.resolve(clip.name())).apply(cell.frame());
+        Path tracks = cell.found();
         PalettePng.read(tracks).objects().forEach(overlay::add);
         String caption = String.format(Locale.ROOT, "%s %s, J %.3f", clip.name(), cell.frame(), cell.region());
         sheet.add(overlay.paint(object.labels()), caption);

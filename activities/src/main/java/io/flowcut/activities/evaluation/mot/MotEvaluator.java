@@ -8,8 +8,9 @@ import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.output.Coverage;
-import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /** Scores predicted tracks against the ground truth, a sequence at a time. Ground truth with masks is scored by masks. Good for one call. */
@@ -36,6 +36,7 @@ public final class MotEvaluator {
     private final Optional<LabelledDataset> dataset;
     private final Map<String, LabelledVideo> videos = new LinkedHashMap<>();
     private final Set<String> notes = new LinkedHashSet<>();
+    private final Pairing pairing = new Pairing();
     private boolean categorySeen;
 
     /** @param notes what the user should know of how it was scored, a line each */
@@ -97,7 +98,7 @@ public final class MotEvaluator {
                     new Preprocessing(name, masks, options.centres(), classes.benchmark(), classes.in(truth));
             requireFit(truth, tracks, rules);
             Predicate<MotDetection> wanted = classes.inPredictions(predicted, firstClass, truth, tracks);
-            IntUnaryOperator place = places(truth, tracks, first);
+            IntUnaryOperator place = places(name, truth, tracks, first);
             Overlaps overlaps = new Overlaps();
             frames(truth, tracks, first, info).forEach(frame -> {
                 List<MotDetection> inFrame = tracks.detections().apply(place.applyAsInt(frame)).stream()
@@ -117,6 +118,7 @@ public final class MotEvaluator {
         if (scores.size() < files.size()) {
             notes.add(scores.size() + " of " + files.size() + " sequences were scored; the others have no predictions");
         }
+        notes.addAll(pairing.notes());
         return new Result(masks, scores, List.copyOf(notes));
     }
 
@@ -127,8 +129,7 @@ public final class MotEvaluator {
         if (sequences.size() == 1 && names.size() == 1) {
             return Map.of(first, names.get(0));
         }
-        Map<String, String> partners = new TreeMap<>();
-        names.stream().filter(sequences::contains).forEach(name -> partners.put(name, name));
+        Map<String, String> partners = pairing.videos(sequences, names);
         if (partners.isEmpty()) {
             throw badInput(predicted, "has none of the ground truth's sequences, such as " + first);
         }
@@ -142,7 +143,7 @@ public final class MotEvaluator {
     }
 
     private static Map<String, Sequence> readTruth(Map<String, Path> files) {
-        if (files.values().stream().noneMatch(Files::isDirectory)) {
+        if (files.values().stream().noneMatch(file -> Files.isDirectory(file) || MaskFolder.isOne(file))) {
             return MotText.read(files);
         }
         Map<String, Sequence> sequences = new TreeMap<>();
@@ -222,7 +223,12 @@ public final class MotEvaluator {
     }
 
     /** The number of a ground-truth frame among the predictions. */
-    private static IntUnaryOperator places(Sequence truth, Sequence found, FirstFrames first) {
+    private IntUnaryOperator places(String video, Sequence truth, Sequence found, FirstFrames first) {
+        if (truth.text() && !found.text() && truth.last() + first.shift() > found.last()) {
+            pairing.note(
+                    "the ground truth goes on after the last predicted frame, and those objects count as missed",
+                    video);
+        }
         if (truth.text() || found.text()) {
             List<String> names = truth.names();
             boolean sparse = !truth.text()
@@ -231,11 +237,16 @@ public final class MotEvaluator {
             // Masks of some frames alone are named by their frames' numbers, from 0 unless all frames from 1 have one.
             return frame -> sparse ? Integer.parseInt(names.get(frame - 1)) + first.predicted() : frame + first.shift();
         }
-        ToIntFunction<String> index = FrameNames.index(found.names());
-        if (truth.names().stream().allMatch(name -> index.applyAsInt(name) < 0)) {
+        int[] partners = pairing.frames(video, truth.names(), found.names());
+        if (IntStream.of(partners).allMatch(frame -> frame < 0)) {
             String example = found.names().get(0);
             throw badInput(truth.source(), "no mask has the name of a predicted frame, such as " + example);
         }
-        return frame -> Math.max(-1, index.applyAsInt(truth.names().get(frame - 1))) + 1;
+        IntStream.range(0, partners.length)
+                .filter(i -> partners[i] < 0)
+                .forEach(i -> pairing.note(
+                        "frames of the ground truth without predictions, whose objects count as missed",
+                        video + "/" + truth.names().get(i)));
+        return frame -> partners[frame - 1] + 1;
     }
 }

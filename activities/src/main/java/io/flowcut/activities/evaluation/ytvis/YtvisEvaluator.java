@@ -109,8 +109,10 @@ public final class YtvisEvaluator {
                     .filter(own)
                     .map(entry -> Instance.of(entry, truth.masks(entry, video)))
                     .toList();
-            List<Entry> found =
-                    results.annotationsOf(video).stream().filter(own).toList();
+            List<Entry> found = results.annotationsOf(video).stream()
+                    .filter(own)
+                    .filter(entry -> !results.liesBetweenFrames(entry, video))
+                    .toList();
             match(matches, category, truths, best(found, Entry::score, reader));
             allTruths.addAll(truths);
             allFound.addAll(found);

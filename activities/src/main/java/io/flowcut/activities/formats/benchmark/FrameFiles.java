@@ -4,6 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -106,10 +109,27 @@ public final class FrameFiles {
         }
     }
 
-    /** Finds the PNG of a frame in a folder, whatever the case of its ending. Where there is none, it gives the usual name. */
-    public static Function<String, Path> maskOf(Path folder) {
+    /** Finds the PNG in a folder for each frame of a ground truth. Where there is none, it gives the usual name. */
+    public static Function<String, Path> maskOf(Path folder, List<String> frames, Pairing pairing) {
         Map<String, Path> masks = of(folder, "png");
-        return frame -> masks.getOrDefault(frame, folder.resolve(frame + ".png"));
+        Map<String, String> partners =
+                pairing.frameNames(Location.of(folder).name(), frames, List.copyOf(masks.keySet()));
+        return frame -> Optional.ofNullable(partners.get(frame)).map(masks::get).orElse(folder.resolve(frame + ".png"));
+    }
+
+    /** For each clip that has predictions in a folder, their folder of label images or their stack. */
+    public static Map<String, Path> predictionsOf(List<Clip> clips, Path folder, Pairing pairing) {
+        Map<String, Path> predicted = new TreeMap<>();
+        entries(folder)
+                .filter(entry -> Files.isDirectory(entry) || MaskFolder.isStack(entry))
+                .forEach(entry -> {
+                    String name = entry.getFileName().toString();
+                    predicted.putIfAbsent(Files.isDirectory(entry) ? name : Location.stem(name), entry);
+                });
+        Map<String, Path> paired = new TreeMap<>();
+        pairing.videos(clips.stream().map(Clip::name).toList(), predicted.keySet())
+                .forEach((clip, name) -> paired.put(clip, Objects.requireNonNull(predicted.get(name))));
+        return paired;
     }
 
     /** The file of this name in any case, such as gt.TXT for gt.txt; the path itself where there is none. */

@@ -16,10 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The label images of a video: a folder with a PNG or TIFF file a frame, or a TIFF stack. Thread-safe. */
 public final class MaskFolder {
+    private static final int MOTS_IGNORED = 10_000;
+
     /** Files that tell a folder of stacks from one of frames. */
     private static final int SAMPLED = 8;
 
@@ -92,7 +95,7 @@ public final class MaskFolder {
     public LabelMap read(String frame) {
         Path file = file(frame);
         if (!Tiff.isNamedLikeOne(file.toString())) {
-            return soft ? PalettePng.readSoft(file) : PalettePng.read(file);
+            return soft ? PalettePng.readSoft(file) : withVoidOfMots(PalettePng.read(file));
         }
         try (Tiff tiff = tiff(file)) {
             long[] own = pages.containsKey(frame) ? new long[] {pages.get(frame)} : LabelTiff.frames(tiff, () -> {});
@@ -101,6 +104,20 @@ public final class MaskFolder {
             }
             return LabelTiff.read(tiff, own[0]);
         }
+    }
+
+    /** MOTS numbers cars from 1000 and pedestrians from 2000, and has one more label for its ignore region. */
+    private static LabelMap withVoidOfMots(LabelMap map) {
+        Set<Integer> labels = map.isDeep() ? map.objects().keySet() : Set.of();
+        boolean mots = labels.contains(MOTS_IGNORED)
+                && labels.stream().allMatch(label -> label == MOTS_IGNORED || (label >= 1000 && label < 3000));
+        return mots
+                ? LabelMap.of(
+                        map.width(),
+                        map.height(),
+                        /* deep= */ true,
+                        i -> map.label(i) == MOTS_IGNORED ? map.voidLabel() : map.label(i))
+                : map;
     }
 
     /** The size of the first mask. */

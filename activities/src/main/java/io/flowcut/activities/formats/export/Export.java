@@ -21,6 +21,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
@@ -31,6 +32,7 @@ import java.util.function.ToLongFunction;
  * @param target a file or a folder, as the user named it
  * @param every frames from one keyframe to the next, in formats that have keyframes
  * @param notes what the format could not hold, a line each
+ * @param written the paths of the files in the target folder
  */
 public record Export(
         LabelledDataset dataset,
@@ -40,7 +42,8 @@ public record Export(
         TableOptions table,
         Images images,
         PolygonLoss loss,
-        List<String> notes) {
+        List<String> notes,
+        Set<String> written) {
     /** Opens the frames of the dataset for as long as a format reads them. */
     public interface Images {
         long with(ToLongFunction<DatasetImages> reader);
@@ -56,7 +59,16 @@ public record Export(
 
     public Export(
             LabelledDataset dataset, FileSystem files, Location target, int every, TableOptions table, Images images) {
-        this(dataset, files, target, every, table, images, new PolygonLoss(), new ArrayList<>());
+        this(
+                dataset,
+                files,
+                target,
+                every,
+                table,
+                images,
+                new PolygonLoss(),
+                new ArrayList<>(),
+                ConcurrentHashMap.newKeySet());
     }
 
     /** The target as an absolute path, for the formats that need one. */
@@ -73,7 +85,8 @@ public record Export(
 
     /** The target as a folder. */
     OutputFolder folder() {
-        return OutputFolder.ofExports(files, target.path().isPresent() ? Location.of(out()) : target);
+        return OutputFolder.ofExports(files, target.path().isPresent() ? Location.of(out()) : target)
+                .telling(written::add);
     }
 
     /** The folder that the target lies in. */
@@ -134,7 +147,7 @@ public record Export(
                 throw FlowCutException.config("--out: " + target + " holds files already; name another folder");
             }
             try {
-                return writer.applyAsLong(opened, folder());
+                return writer.applyAsLong(opened, OutputFolder.ofExports(files, Location.of(out)));
             } catch (RuntimeException e) {
                 // The same command would refuse what this one has left, as after a full disk.
                 if (Files.isDirectory(out)) {

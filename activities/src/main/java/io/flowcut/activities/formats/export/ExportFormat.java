@@ -47,6 +47,7 @@ public enum ExportFormat {
      */
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
+        EarlierExports.clear(export);
         if (this == tiff || this == mot_gt) {
             export.noteUnlabelledFrames("coco, yolo and davis leave them out");
         }

@@ -20,8 +20,13 @@ final class ExportSplit {
 
     /** @param hasObjects whether the format keeps any object of a video */
     static Predicate<LabelledVideo> validation(
-            LabelledDataset dataset, DatasetImages images, Predicate<LabelledVideo> hasObjects) {
+            Export export, DatasetImages images, Predicate<LabelledVideo> hasObjects) {
+        LabelledDataset dataset = export.dataset();
         if (dataset.isAssembled()) {
+            if (dataset.videos().stream().noneMatch(dataset::validates)) {
+                export.note(
+                        "nothing is kept for validation, since the dataset has all these videos on its training side");
+            }
             return dataset::validates;
         }
         List<Split.Video> videos = new ArrayList<>();
@@ -39,6 +44,10 @@ final class ExportSplit {
                     () -> images.sample(video)));
         }
         Set<String> chosen = new Split(VAL_SHARE, AssemblyConfig.DEFAULT.seed()).validation(videos);
+        if (chosen.isEmpty()) {
+            export.note(Split.whyNone(
+                    videos.stream().filter(Split.Video::hasObjects).count()));
+        }
         return video -> chosen.contains(videos.get(video.index()).content());
     }
 }

@@ -66,7 +66,7 @@ final class YoloExport {
         List<Integer> classes =
                 dataset.categories().stream().map(VisFile.Category::id).toList();
 
-        Predicate<LabelledVideo> validation = ExportSplit.validation(dataset, images, this::hasObjects);
+        Predicate<LabelledVideo> validation = ExportSplit.validation(export, images, this::hasObjects);
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             objects += writeVideo(video, classes, validation.test(video) ? Split.VAL : Split.TRAIN);

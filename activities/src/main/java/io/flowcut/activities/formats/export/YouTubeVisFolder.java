@@ -6,10 +6,14 @@ import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.TrackMask;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -26,24 +30,57 @@ final class YouTubeVisFolder {
                     .mapToLong(video -> new SeenObjects(all, video).count())
                     .toArray();
             Predicate<LabelledVideo> validation =
-                    ExportSplit.validation(all, images, video -> objects[video.index()] > 0);
+                    ExportSplit.validation(export, images, video -> objects[video.index()] > 0);
             Function<LabelledVideo, String> sideOf = video -> validation.test(video) ? "valid" : "train";
             images.write(folder, video -> sideOf.apply(video) + "/JPEGImages/");
             export.noteDoubtfulMasks();
+            Set<Integer> trained = trainedClasses(DatasetPart.of(all, validation.negate()));
+            List<VisFile.Category> classes = all.categories().stream()
+                    .sorted(Comparator.comparing(one -> !trained.contains(one.id())))
+                    .toList();
+            if (trained.size() < classes.size()) {
+                List<String> others = classes.stream()
+                        .skip(trained.size())
+                        .map(VisFile.Category::name)
+                        .toList();
+                export.note(
+                        "classes without a training object have the last numbers, and are not in train/instances.json, since MMDetection's converter fails on them: "
+                                + String.join(", ", others));
+            }
             // MMDetection's converter needs all three, even without videos.
             for (String side : List.of("train", "valid", "test")) {
                 LabelledDataset part =
                         DatasetPart.of(all, video -> sideOf.apply(video).equals(side));
-                export.toJson(folder, side + "/instances.json", (whole, json) -> writeClips(part, json));
+                export.toJson(
+                        folder,
+                        side + "/instances.json",
+                        (whole, json) -> writeClips(
+                                part, side.equals("train") ? classes.subList(0, trained.size()) : classes, json));
             }
             return LongStream.of(objects).sum();
         });
     }
 
-    /** Returns their number. */
-    private static long writeClips(LabelledDataset dataset, JsonGenerator json) throws IOException {
-        try (YouTubeVisWriter writer =
-                new YouTubeVisWriter(json, YouTubeVisWriter.Info.of(dataset), dataset.categories())) {
+    private static Set<Integer> trainedClasses(LabelledDataset side) {
+        Set<Integer> classes = new HashSet<>();
+        for (LabelledVideo video : side.videos()) {
+            List<List<Integer>> clips = side.clips(video);
+            side.tracks(video).stream()
+                    .filter(track -> clips.stream()
+                            .anyMatch(clip -> !masksIn(clip, track.masks()).isEmpty()))
+                    .forEach(track -> classes.add(track.category()));
+        }
+        return classes;
+    }
+
+    /** Numbers the classes from 1 in this order, and returns the number of clips. */
+    private static long writeClips(LabelledDataset dataset, List<VisFile.Category> classes, JsonGenerator json)
+            throws IOException {
+        List<Integer> ids = classes.stream().map(VisFile.Category::id).toList();
+        try (YouTubeVisWriter writer = new YouTubeVisWriter(
+                json,
+                YouTubeVisWriter.Info.of(dataset),
+                VisFile.Category.numbered(ComputedList.of(classes, VisFile.Category::name)))) {
             for (LabelledVideo video : dataset.videos()) {
                 List<String> names = dataset.frameNames(video);
                 for (List<Integer> clip : dataset.clips(video)) {
@@ -65,7 +102,7 @@ final class YouTubeVisFolder {
                                     video,
                                     new LabelledTrack(
                                             track.id(),
-                                            track.category(),
+                                            ids.indexOf(track.category()) + 1,
                                             track.score(),
                                             track.crowd(),
                                             masks,

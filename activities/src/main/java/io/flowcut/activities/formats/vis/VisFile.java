@@ -6,11 +6,13 @@ import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.activities.formats.json.JsonPlace;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -111,6 +113,11 @@ public final class VisFile {
     private Optional<String> namedBy = Optional.empty();
 
     /** @param results whether scores must be there, and ids need not */
+    private final Pairing pairing = new Pairing();
+
+    /** By the index of a result whose file lists its own videos. */
+    private final Map<Integer, PairedFrames> framesOfTruth = new HashMap<>();
+
     private VisFile(Path path, boolean results) {
         file = new JsonFile(path);
         this.results = results;
@@ -177,17 +184,26 @@ public final class VisFile {
     /** Gives results the ids of the true videos and categories that have the names of theirs. */
     private void renumber(VisFile truth) {
         Map<String, List<Video>> byName = truth.videos.values().stream().collect(Collectors.groupingBy(Video::name));
+        Map<String, String> truthOf = new HashMap<>();
+        pairing.videos(
+                        truth.videos.values().stream().map(Video::name).toList(),
+                        videos.values().stream().map(Video::name).toList())
+                .forEach((given, own) -> truthOf.put(own, given));
+        Map<Video, PairedFrames> paired = new HashMap<>();
         annotations.replaceAll(entry -> {
             String place = ANNOTATIONS + "[" + entry.index() + "].video_id: ";
             Video video = videos.get(entry.videoId());
             if (video == null) {
                 throw badInput(file, place + "no video has the id " + entry.videoId());
             }
-            List<Video> named = byName.getOrDefault(video.name(), List.of());
+            List<Video> named = byName.getOrDefault(truthOf.get(video.name()), List.of());
             if (named.size() != 1) {
                 String found = named.isEmpty() ? "no video " : "several videos ";
                 throw badInput(file, place + "the ground truth has " + found + video.name());
             }
+            framesOfTruth.put(
+                    entry.index(),
+                    paired.computeIfAbsent(video, own -> PairedFrames.of(truth, named.get(0), this, own, pairing)));
             return new Entry(
                     entry.index(),
                     entry.offset(),
@@ -391,7 +407,23 @@ public final class VisFile {
      *     are not as many as frames
      */
     public List<Optional<Rle>> masks(Entry entry, Video video) {
-        return List.copyOf(unreadMasks(entry, video));
+        PairedFrames frames = framesOfTruth.get(entry.index());
+        return frames == null
+                ? List.copyOf(unreadMasks(entry, video))
+                : frames.select(unreadMasks(entry, frames.predicted()));
+    }
+
+    /** Whether a result lies only in frames that its ground truth does not list, where nobody can tell whether it is right. */
+    public boolean liesBetweenFrames(Entry entry, Video video) {
+        PairedFrames frames = framesOfTruth.get(entry.index());
+        return frames != null
+                && frames.predicted().length() > video.length()
+                && masks(entry, video).stream().allMatch(Optional::isEmpty);
+    }
+
+    /** How results were paired with their ground truth, a line each. */
+    public List<String> notes() {
+        return pairing.notes();
     }
 
     /** The same, where each mask is read when it is asked for, best in order. */

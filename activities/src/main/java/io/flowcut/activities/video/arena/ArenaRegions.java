@@ -65,7 +65,8 @@ public final class ArenaRegions {
             }
         }
         FootageConfig settings = Settings.with(choice.settings(), Map.of("region", String.join(";", shapes)));
-        VideoSource.Choice drawn = new VideoSource.Choice(settings, masks, choice.stack(), choice.earlier());
+        VideoSource.Choice drawn =
+                new VideoSource.Choice(settings, masks, choice.stack(), choice.earlier(), choice.fault());
         return new VideoSource(video.videoId(), video.uri(), video.frameList(), Optional.of(drawn), video.prompts());
     }
 

@@ -14,9 +14,12 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,9 @@ public final class InputResolver {
     private final CountLimit limit;
 
     private final Map<String, String> prompts = new HashMap<>();
+
+    private final Map<String, String> faults = new LinkedHashMap<>();
+    private UnusedRows unused = UnusedRows.NONE;
 
     /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
@@ -59,7 +65,8 @@ public final class InputResolver {
 
         Choices choices = new Choices(storage, footage);
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
-        List<Found> found = find(inputs, choices, progress);
+        ListedIds ids = new ListedIds();
+        List<Found> found = find(inputs, choices, ids, progress);
         List<VideoSource> videos = new ArrayList<>();
         for (String id : new VideoIds(found, known).assign()) {
             Found video = found.get(videos.size());
@@ -69,7 +76,27 @@ public final class InputResolver {
                     id, video.uri(), video.frameList(), video.choice().or(() -> usual), Optional.empty());
             videos.add(Tiff.isNamedLikeOne(video.uri()) ? source.asStack() : source);
         }
+        unused = new UnusedRows(standIns(known), ids.duplicates());
         return videos;
+    }
+
+    /** Each is named after its list and its row. */
+    private List<VideoSource> standIns(KnownVideos known) {
+        Set<String> taken = new HashSet<>(known.ids());
+        List<VideoSource> standIns = new ArrayList<>();
+        faults.forEach((where, fault) -> {
+            Location row = Location.of(where);
+            String id = VideoIds.safe(row.name());
+            for (int number = 2; !taken.add(id); number++) {
+                id = VideoIds.safe(row.name()) + "-" + number;
+            }
+            standIns.add(VideoSource.faulty(id, row.uri(), fault));
+        });
+        return standIns;
+    }
+
+    public UnusedRows unusedRows() {
+        return unused;
     }
 
     /** The labels that manifests name for the videos found so far, by their ids. */
@@ -77,8 +104,7 @@ public final class InputResolver {
         return prompts;
     }
 
-    private List<Found> find(List<String> inputs, Choices choices, StepProgress progress) {
-        ListedIds ids = new ListedIds();
+    private List<Found> find(List<String> inputs, Choices choices, ListedIds ids, StepProgress progress) {
         StackSets sets = new StackSets(storage.files());
         StepProgress counted = progress.counting("videos found", 0);
         List<Found> found = new ArrayList<>();
@@ -116,6 +142,7 @@ public final class InputResolver {
             throw unusable.get(0);
         }
         unusable.forEach(fault -> LOG.warn("not labelled: {}", fault.getMessage()));
+        found.replaceAll(ids::withOwnId);
         ids.warnOfChanges();
         return found;
     }
@@ -124,7 +151,7 @@ public final class InputResolver {
         Location place = entry.location();
         switch (ManifestReader.isPlainList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
             case VIDEO, ANIMATION -> sink.accept(Found.at(place, Location.stem(place.name()), place));
-            case MANIFEST -> list.read();
+            case MANIFEST -> list.read(faults);
             case PICTURE -> {
                 int channels = Tiff.ask(storage.files(), entry, tiff -> Optional.of(TiffStack.channelsOfImage(tiff)))
                         .orElse(1);

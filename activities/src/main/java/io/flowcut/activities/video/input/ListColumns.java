@@ -7,30 +7,79 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the columns of a list mean. The column of the videos is known by its heading or by its cells, and all others by their headings. */
 final class ListColumns {
 
-    /** Headings of the column of videos, the most telling first. */
+    /** Headings that say where a video lies, the most telling first. */
+    private static final List<String> PLACES = List.of("uri url path filepath videopath localpath local".split(" "));
+
+    /** Headings that may also stand above titles or ids. */
+    private static final List<String> NAMES =
+            List.of("file filename videofile videofilename video videos clip".split(" "));
+
+    private static final List<String> FOLDERS = List.of("folder", "directory", "dir");
     private static final List<String> VIDEOS =
-            List.of("uri url path filepath videopath file filename videofile videofilename video videos clip folder"
-                    .split(" "));
+            Stream.of(PLACES, NAMES, FOLDERS).flatMap(List::stream).toList();
+    private static final Set<String> SHAPES = Set.of("region", "ignore");
+    private static final Logger LOG = LoggerFactory.getLogger(ListColumns.class);
 
     /** The setting that a heading stands for. */
     private static final Map<String, String> SETTINGS = settings();
 
+    private final List<ListRow> sample;
+    private final ListPaths paths;
     private final List<String> videos = new ArrayList<>(VIDEOS);
+    private final boolean classesFollow;
+
+    /** The column of the folders, where that of the videos has only names. */
+    private final Optional<String> folders;
+
+    /** The columns that have a setting's heading, and mean something else. */
+    private final Set<String> foreign = new HashSet<>();
 
     /** @param sample the first rows */
     ListColumns(List<ListRow> sample, ListPaths paths) {
-        videoColumn(sample, paths).ifPresent(heading -> videos.add(0, heading));
+        this.sample = sample;
+        this.paths = paths;
+        folders = Stream.concat(FOLDERS.stream(), PLACES.stream())
+                .filter(folder -> namesIn(folder).isPresent())
+                .findFirst()
+                .or(() -> first(FOLDERS, any -> true));
+        folders.flatMap(this::namesIn)
+                .filter(any -> first(
+                                PLACES, cell -> InputKind.of(cell) == InputKind.VIDEO && !ListPaths.isWebAddress(cell))
+                        .isEmpty())
+                .or(this::videoColumn)
+                .ifPresent(heading -> {
+                    // What stands beside the videos in some rows never stands in for them in others.
+                    sample.stream()
+                            .filter(row -> row.cells().containsKey(heading))
+                            .forEach(row -> videos.removeAll(row.cells().keySet()));
+                    videos.add(0, heading);
+                });
+        classesFollow = sample.stream().allMatch(row -> row.cells().size() == 1)
+                && paths.haveClasses(sample.stream()
+                        .flatMap(row -> video(row).flatMap(row::text).stream())
+                        .toList());
+        for (String heading : List.of("channel", "slice", "region")) {
+            List<ListRow> filled = sample.stream()
+                    .filter(row -> row.value(heading).isPresent())
+                    .toList();
+            if (!filled.isEmpty() && filled.stream().noneMatch(row -> mayBeSetting(heading, row))) {
+                foreign.add(heading);
+            }
+        }
     }
 
     private static Map<String, String> settings() {
@@ -54,71 +103,146 @@ final class ListColumns {
         return SETTINGS.containsKey(heading);
     }
 
-    /** A list of downloads may have the address, the original name and the path of each, so files that are there count most. */
-    private static Optional<String> videoColumn(List<ListRow> sample, ListPaths paths) {
-        List<String> all = sample.stream()
-                .flatMap(row -> row.cells().keySet().stream())
-                .distinct()
-                .filter(heading -> !isSetting(heading) && !heading.equals(ListRow.PROMPTS))
-                .collect(Collectors.toCollection(ArrayList::new));
-        List<String> named = VIDEOS.stream().filter(all::contains).toList();
-        if (first(named, sample, cell -> !ListPaths.isWebAddress(cell)).isPresent()) {
-            // A folder that is called like its id must not stand in for a missing video.
-            all.remove(ListRow.ID);
-        }
-        Predicate<String> video = cell -> ListPaths.looksLikeVideo(paths.withoutLabels(cell));
-        // Only the workers need access to the bucket of a video.
-        Predicate<String> there = cell -> cell.startsWith("s3://") || paths.exists(paths.withoutLabels(cell));
-        return first(named, sample, video.and(there))
-                .or(() -> first(named, sample, there))
-                .or(() -> first(all, sample, video.and(there)))
-                .or(() -> first(named, sample, video))
-                .or(() -> first(all, sample, video))
-                .or(() -> first(all, sample, there));
+    /** Whether a column says how the video of its row is labelled. */
+    static boolean describesVideo(String heading) {
+        return isSetting(heading)
+                || List.of(ListRow.ID, ListRow.PROMPTS, ListRow.FOOTAGE, ListRow.FRAMES)
+                        .contains(heading);
     }
 
-    private static Optional<String> first(List<String> headings, List<ListRow> rows, Predicate<String> cell) {
-        return headings.stream()
-                .filter(heading -> rows.stream()
-                        .anyMatch(row -> row.text(heading).filter(cell).isPresent()))
-                .findFirst();
+    static boolean isRead(String heading) {
+        return describesVideo(heading) || PLACES.contains(heading);
+    }
+
+    /** A heading wins over files that are there: where the originals are missing, their previews are not meant. */
+    private Optional<String> videoColumn() {
+        Predicate<String> local = cell -> !ListPaths.isWebAddress(cell);
+        Predicate<String> video = cell -> ListPaths.looksLikeVideo(paths.withoutLabels(cell));
+        Predicate<String> there = cell -> paths.exists(paths.withoutLabels(cell));
+        return first(PLACES, local)
+                .or(() -> first(VIDEOS, video.or(there)))
+                .or(() -> first(VIDEOS, local))
+                .or(() -> {
+                    List<String> others = sample.stream()
+                            .flatMap(row -> row.cells().keySet().stream())
+                            .distinct()
+                            .filter(heading -> !isSetting(heading) && !heading.equals(ListRow.PROMPTS))
+                            .toList();
+                    List<String> fitting = others.stream()
+                            .filter(heading -> has(heading, video))
+                            .toList();
+                    if (fitting.size() > 1) {
+                        LOG.warn(
+                                "{}: of {}, the first is labelled; the heading \"path\" chooses another",
+                                paths.list(),
+                                String.join(", ", fitting));
+                    }
+                    return fitting.stream().findFirst().or(() -> first(others, there));
+                });
+    }
+
+    private Optional<String> first(List<String> headings, Predicate<String> cell) {
+        return headings.stream().filter(heading -> has(heading, cell)).findFirst();
+    }
+
+    private boolean has(String heading, Predicate<String> cell) {
+        return sample.stream().anyMatch(row -> row.text(heading).filter(cell).isPresent());
+    }
+
+    /** Whether this is a list of videos at all. */
+    boolean namesVideos() {
+        return first(videos, cell -> ListPaths.looksLikeVideo(cell) || paths.exists(cell))
+                .isPresent();
     }
 
     /** The heading of the video in a row. Lines of JSON need not all have the same. */
-    Optional<String> video(ListRow row) {
+    private Optional<String> video(ListRow row) {
         return videos.stream().filter(row.cells()::containsKey).findFirst();
     }
 
-    /** The settings that the columns of a row give to its video, as text. */
-    static ObjectNode footage(ListRow row, String video) {
+    /** The path that a row gives its video, in one cell or as a folder and a name. */
+    String path(ListRow row) {
+        String heading = video(row).orElseThrow(() -> missing(row.where()));
+        String cell = row.text(heading).orElseThrow(() -> FlowCutException.badInput(row.where(), "names no video"));
+        if (row.cells().size() == 1) {
+            String path = paths.withoutLabels(cell);
+            return classesFollow || InputKind.of(path) == InputKind.VIDEO ? path : cell;
+        }
+        if (!NAMES.contains(heading) || cell.matches("(?is)(/|s3:|file:).*")) {
+            return cell;
+        }
+        return folders.flatMap(row::text).map(folder -> joined(folder, cell)).orElse(cell);
+    }
+
+    private static String joined(String folder, String name) {
+        String start = folder.replaceFirst("/*$", "/");
+        return name.startsWith(start) ? name : start + name;
+    }
+
+    private Optional<String> namesIn(String folder) {
+        return NAMES.stream().filter(name -> areParts(folder, name)).findFirst();
+    }
+
+    /** Whether some video lies in the folder that one column gives, under the name in another. */
+    private boolean areParts(String folder, String name) {
+        return sample.stream()
+                .anyMatch(row -> row.text(folder)
+                        .filter(cell -> InputKind.of(cell) != InputKind.VIDEO)
+                        .flatMap(cell -> row.text(name)
+                                .filter(file -> InputKind.of(file) != InputKind.PICTURE)
+                                .map(file -> joined(cell, file)))
+                        .filter(paths::exists)
+                        .isPresent());
+    }
+
+    /** The settings that a row gives to its video. */
+    ObjectNode footage(ListRow row) {
         ObjectNode footage = Json.COMPACT.createObjectNode();
         for (String heading : row.cells().keySet()) {
-            row.text(heading)
-                    .filter(cell -> applies(heading, cell, video))
-                    .map(cell -> heading.endsWith("frame") ? cell.replaceFirst("(f|[.,]0+)?$", "f") : cell)
-                    .ifPresent(cell -> footage.put(SETTINGS.get(heading), cell));
+            String setting = SETTINGS.get(heading);
+            if (setting == null || (foreign.contains(heading) && !mayBeSetting(heading, row))) {
+                continue;
+            }
+            if (SHAPES.contains(setting)) {
+                row.json(heading).ifPresent(value -> footage.set(setting, value));
+            } else {
+                row.single(heading)
+                        .map(cell -> heading.endsWith("frame") ? cell.replaceFirst("(f|[.,]0+)?$", "f") : cell)
+                        .ifPresent(cell -> footage.put(setting, cell));
+            }
         }
+        row.json(ListRow.FOOTAGE)
+                .filter(any -> !videos.contains(ListRow.FOOTAGE))
+                .ifPresent(own -> {
+                    if (!own.isObject()) {
+                        throw FlowCutException.badInput(row.where(), "\"footage\" is not a JSON object of settings");
+                    }
+                    own.propertyStream()
+                            .filter(member -> !member.getValue().isNull())
+                            .forEach(member -> footage.set(member.getKey(), member.getValue()));
+                });
+        SHAPES.stream()
+                .filter(key -> footage.path(key).isContainerNode())
+                .forEach(key -> footage.put(key, row.shapes(key, footage.path(key))));
         return footage;
     }
 
     /** Other programs' tables have the channels of a recorder's cameras, or the regions of the world. */
-    private static boolean applies(String heading, String cell, String video) {
-        return switch (heading) {
-            case "channel", "slice" ->
-                Tiff.isNamedLikeOne(video) || (cell.matches("\\d{1,3}") && !video.matches("(?s).*\\.\\w{2,4}"));
-            case "region" -> !cell.matches("\\p{L}[-\\p{L}\\d _]*");
-            default -> isSetting(heading);
-        };
+    private boolean mayBeSetting(String heading, ListRow row) {
+        String cell = row.text(heading).orElse("");
+        String video = video(row).flatMap(row::text).orElse("");
+        return heading.equals("region")
+                ? !cell.matches("\\p{L}[-\\p{L}\\d _]*")
+                : Tiff.isNamedLikeOne(video) || (cell.matches("\\d{1,3}") && !video.matches("(?s).*\\.\\w{2,4}"));
     }
 
     /** The headings of the cells of a row that have no effect. */
     Stream<String> unused(ListRow row) {
         String video = video(row).orElse("");
         return row.cells().keySet().stream()
-                .filter(heading -> !List.of(video, ListRow.ID, ListRow.PROMPTS).contains(heading))
-                .filter(heading -> row.text(heading)
-                        .filter(cell -> !applies(heading, cell, row.text(video).orElse("")))
-                        .isPresent());
+                .filter(heading ->
+                        row.value(heading).isPresent() && !heading.equals(video) && !VIDEOS.contains(heading))
+                .filter(heading -> foreign.contains(heading) || !describesVideo(heading));
     }
 
     static FlowCutException missing(String where) {

@@ -17,13 +17,14 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.commons.lang3.StringUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rows of a text file, each of whose lines is a path or a JSON object. Empty lines and those that start with # say nothing. */
+/** The rows of a text file, each of whose lines is a path or a JSON object. Empty lines and comments after # say nothing. */
 final class ListLines {
 
     private static final Logger LOG = LoggerFactory.getLogger(ListLines.class);
@@ -36,14 +37,16 @@ final class ListLines {
 
     private static final Pattern OBJECT = Pattern.compile("\\{\\s*([\"'}]|$)");
 
+    private final ListPaths paths;
     private final Location file;
     private final Consumer<ListRow> rows;
-    private final Consumer<FlowCutException> faults;
+    private final BiConsumer<String, FlowCutException> faults;
     private boolean warnedOfCharset;
     private boolean warnedOfSettings;
 
-    ListLines(Location file, Consumer<ListRow> rows, Consumer<FlowCutException> faults) {
-        this.file = file;
+    ListLines(ListPaths paths, Consumer<ListRow> rows, BiConsumer<String, FlowCutException> faults) {
+        this.paths = paths;
+        file = paths.list();
         this.rows = rows;
         this.faults = faults;
     }
@@ -59,8 +62,29 @@ final class ListLines {
             String text = (bytes ? decoded(line) : line).replace("\ufeff", "");
             if (OBJECT.matcher(text.strip()).lookingAt()) {
                 readObject(where, text);
-            } else if (!text.isBlank() && !text.startsWith("#")) {
+            } else if (!text.isBlank() && (!text.startsWith("#") || paths.exists(text.strip()))) {
                 rows.accept(ListRow.ofPath(where, StringUtils.unwrap(text.strip(), '"')));
+            }
+        }
+    }
+
+    /** Reads a file that is one JSON array of paths or objects. */
+    void readArray(String text) {
+        JsonNode array;
+        try {
+            array = JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            throw new FlowCutException(
+                    ErrorType.BAD_INPUT,
+                    file + ": not a JSON array, by its line " + e.getLocation().getLineNr(),
+                    e);
+        }
+        for (int i = 0; i < array.size(); i++) {
+            String where = file + " row " + (i + 1);
+            if (array.get(i).isTextual()) {
+                rows.accept(ListRow.ofPath(where, array.get(i).asText()));
+            } else {
+                add(where, array.get(i));
             }
         }
     }
@@ -82,34 +106,35 @@ final class ListLines {
         try {
             object = JSON.readTree(line);
         } catch (JsonProcessingException e) {
-            faults.accept(new FlowCutException(ErrorType.BAD_INPUT, where + ": not a JSON object on one line", e));
+            faults.accept(
+                    where, new FlowCutException(ErrorType.BAD_INPUT, where + ": not a JSON object on one line", e));
             return;
         }
+        add(where, object);
+    }
+
+    private void add(String where, JsonNode object) {
         String uri = object.path("uri").asText();
         if (object.path("video_id").isTextual() && !uri.isEmpty() && !ListPaths.isWebAddress(uri)) {
             if (object.hasNonNull(ListRow.FRAMES)
                     && !object.path(ListRow.FRAMES).isArray()) {
-                faults.accept(FlowCutException.badInput(where, "\"frames\" is not a list of file names"));
+                faults.accept(where, FlowCutException.badInput(where, "\"frames\" is not a list of file names"));
                 return;
             }
-            if (object.hasNonNull(ListRow.FOOTAGE)
-                    && !object.path(ListRow.FOOTAGE).isObject()) {
-                faults.accept(FlowCutException.badInput(where, "\"footage\" is not a JSON object of settings"));
-                return;
-            }
+
             dropOtherMembers((ObjectNode) object);
         }
         rows.accept(ListRow.ofJson(where, object));
     }
 
-    /** Programs that write FlowCut's own form of a line may rely on its other members being ignored, such as an {@code fps} that describes the file. */
+    /** Programs that write FlowCut's own form of a line may add members that describe the file, {@code fps} among them. */
     private void dropOtherMembers(ObjectNode object) {
-        if (!warnedOfSettings
-                && object.propertyStream()
-                        .anyMatch(member -> ListColumns.isSetting(TextFile.heading(member.getKey())))) {
-            LOG.warn("{}: beside video_id and uri, settings such as start count only inside \"footage\"", file);
+        if (!warnedOfSettings && object.has("fps")) {
+            LOG.warn("{}: beside video_id and uri, fps counts only inside \"footage\"", file);
             warnedOfSettings = true;
         }
-        object.retain("video_id", ListRow.URI, ListRow.FOOTAGE, ListRow.FRAMES, ListRow.PROMPTS);
+        object.properties()
+                .removeIf(member ->
+                        member.getKey().equals("fps") || !ListColumns.isRead(TextFile.heading(member.getKey())));
     }
 }

@@ -6,7 +6,9 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.commons.lang3.StringUtils;
@@ -46,6 +48,28 @@ record ListPaths(FileSystem files, Location list) {
             }
         }
         return cell;
+    }
+
+    /**
+     * Whether all lines of a list have a class after their paths. One line cannot tell: {@code mouse 2} may be a folder that is missing, beside the folder {@code mouse}.
+     */
+    boolean haveClasses(List<String> lines) {
+        if (lines.stream().anyMatch(line -> InputKind.of(line) == InputKind.VIDEO || exists(line))) {
+            return false;
+        }
+        Set<String> found = new HashSet<>();
+        for (String line : lines) {
+            String path = withoutLabels(line);
+            if (!path.equals(line)) {
+                found.add(path);
+                if (found.size() > 1
+                        || InputKind.of(path) == InputKind.VIDEO
+                        || line.substring(path.length()).matches("(\\s+\\d+){2,}")) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Whether any text names a file or a folder. A list on a disk is read without any request to S3. */

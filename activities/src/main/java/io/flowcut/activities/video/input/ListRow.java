@@ -1,10 +1,15 @@
 package io.flowcut.activities.video.input;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.TextFile;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -33,7 +38,7 @@ record ListRow(String where, Map<String, JsonNode> cells) {
         Map<String, JsonNode> cells = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             String heading = TextFile.heading(member.getKey());
-            if (member.getValue().isObject() && !heading.equals(FOOTAGE)) {
+            if (member.getValue().isObject() && !ListColumns.describesVideo(heading)) {
                 member.getValue()
                         .properties()
                         .forEach(inner ->
@@ -45,17 +50,58 @@ record ListRow(String where, Map<String, JsonNode> cells) {
         return new ListRow(where, cells);
     }
 
-    Optional<JsonNode> value(String heading) {
-        return Optional.ofNullable(cells.get(heading)).filter(value -> !value.isNull());
+    /** Tables of numbers have NaN in a blank cell. */
+    private static boolean isBlank(String text) {
+        return text.isBlank() || text.equals("NaN") || text.equals("nan");
     }
 
-    /** Empty where the cell is blank, a list or an object. Tables of numbers have NaN in a blank cell. */
+    Optional<JsonNode> value(String heading) {
+        return Optional.ofNullable(cells.get(heading))
+                .filter(value -> value.isContainerNode()
+                        ? !value.isEmpty() || heading.equals(FRAMES)
+                        : !value.isNull() && !isBlank(value.asText()));
+    }
+
+    /** Empty where the cell is blank, a list or an object. */
     Optional<String> text(String heading) {
-        return value(heading)
-                .filter(value -> !value.isNumber() || Double.isFinite(value.doubleValue()))
-                .map(value -> value.isNumber()
-                        ? value.decimalValue().stripTrailingZeros().toPlainString()
-                        : value.asText())
-                .filter(text -> !text.isBlank());
+        return value(heading).filter(JsonNode::isValueNode).map(ListRow::text);
+    }
+
+    private static String text(JsonNode value) {
+        return value.isNumber() && Double.isFinite(value.doubleValue())
+                ? value.decimalValue().stripTrailingZeros().toPlainString()
+                : value.asText();
+    }
+
+    /** The same where a list or an object is a fault of the row. */
+    Optional<String> single(String heading) {
+        if (value(heading).filter(JsonNode::isContainerNode).isPresent()) {
+            throw FlowCutException.badInput(where, heading + " is not a single value");
+        }
+        return text(heading);
+    }
+
+    /** A spreadsheet's cell holds a list or an object as text. */
+    Optional<JsonNode> json(String heading) {
+        return value(heading).map(value -> {
+            try {
+                return value.asText().matches("(?s)\\[.*]|\\{.*}") ? Json.COMPACT.readTree(value.asText()) : value;
+            } catch (JsonProcessingException e) {
+                throw new FlowCutException(ErrorType.BAD_INPUT, where + ": " + heading + " is not JSON", e);
+            }
+        });
+    }
+
+    /** Rectangles or mask images as the settings spell them. A rectangle may be a list of numbers. */
+    String shapes(String heading, JsonNode value) {
+        if (value.isObject()) {
+            throw FlowCutException.badInput(
+                    where, heading + " is an object; expected X,Y,WIDTH,HEIGHT, or a mask image");
+        }
+        List<String> parts =
+                value.valueStream().map(part -> shapes(heading, part)).toList();
+        return value.isArray()
+                ? String.join(parts.stream().allMatch(part -> part.matches("[-\\d.]+%?")) ? "," : ";", parts)
+                : text(value);
     }
 }

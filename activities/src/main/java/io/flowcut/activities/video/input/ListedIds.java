@@ -22,27 +22,43 @@ final class ListedIds {
     private final Multiset<String> repeats = HashMultiset.create();
     private final List<String> changed = new ArrayList<>();
 
+    private final Set<String> allGiven = new HashSet<>();
+    private int duplicates;
+
     /** Empty where an earlier row says the same, as in a table with a row for each caption. */
     Optional<Found> admit(Found video) {
-        if (!video.chosen()) {
-            return Optional.of(video);
+        if (video.chosen()) {
+            allGiven.add(video.name());
+            if (!seen.add(video)) {
+                duplicates++;
+                return Optional.empty();
+            }
         }
-        if (!seen.add(video)) {
-            return Optional.empty();
+        return Optional.of(video);
+    }
+
+    int duplicates() {
+        return duplicates;
+    }
+
+    /** Called when all rows are admitted, so that a changed id never takes that of a later row. */
+    Found withOwnId(Found video) {
+        if (!video.chosen()) {
+            return video;
         }
         String given = video.name();
         boolean valid = VideoIds.VALID.matcher(given).matches() && given.length() <= VideoIds.MAX_LENGTH;
         String id = valid ? given : VideoIds.safe(given);
-        while (!taken.add(id)) {
+        while ((!id.equals(given) && allGiven.contains(id)) || !taken.add(id)) {
             String safe = VideoIds.safe(given);
             id = safe + "-" + (repeats.add(safe, 1) + 2);
         }
         if (id.equals(given)) {
-            return Optional.of(video);
+            return video;
         }
         changed.add(ListPaths.quoted(given) + " is " + id);
-        return Optional.of(new Found(
-                id, video.uri(), video.depth(), video.chosen(), video.frameList(), video.choice(), video.prompts()));
+        return new Found(
+                id, video.uri(), video.depth(), video.chosen(), video.frameList(), video.choice(), video.prompts());
     }
 
     void warnOfChanges() {

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.video.input.VideoIds.Found;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
@@ -20,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -30,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one list of videos: lines of paths or of JSON, a spreadsheet's table, or Parquet. All become {@link ListRow}s, and so follow the same rules. A faulty row is left
- * out with a warning. Whether a video file exists is for the probe to find out.
+ * Reads one list of videos: lines of paths or of JSON, a spreadsheet's table, or Parquet. All become {@link ListRow}s, and so follow the same rules. Each row gives a video,
+ * a duplicate or a fault. Whether a video file exists is for the probe to find out.
  */
 final class ManifestReader {
 
@@ -45,13 +48,12 @@ final class ManifestReader {
     private static final Pattern CELLS = Pattern.compile(
             "\ufeff?([^\\s#{\ufeff][^\\t\\r\\n]*\\t+\\S|\"[^\"\\r\\n]*\"[,;|]|(?i:\"?(path|file_?name|video_?id|ur[il])\"?[,;]))");
 
+    private static final Pattern ARRAY = Pattern.compile("\ufeff?\\s*\\[\\s*[{\"]");
+
     private static final int START_BYTES = 4096;
 
     /** Rows by which the column of the videos is chosen. */
     private static final int SAMPLED = 20;
-
-    /** Faulty rows that are named. */
-    private static final int NAMED = 100;
 
     private final Storage storage;
     private final Choices choices;
@@ -60,9 +62,9 @@ final class ManifestReader {
     private final ListPaths paths;
     private final Consumer<Found> sink;
     private final List<ListRow> sample = new ArrayList<>();
-    private final List<FlowCutException> namedFaults = new ArrayList<>();
+    private final Map<String, FlowCutException> faults = new LinkedHashMap<>();
     private @Nullable ListColumns columns;
-    private int faults;
+
     private int videos;
 
     /** @param sink is given the videos as the rows are read; a list of frames goes to the store first */
@@ -82,28 +84,37 @@ final class ManifestReader {
                 && (TEXTS.contains(ending) || TABLES.contains(ending) || ending.equals(PARQUET));
     }
 
-    /** @throws FlowCutException of type BadInput when no row gives a video; it names the first faulty one */
-    void read() {
+    /**
+     * @param skipped gets the reason for each faulty row, by its place
+     * @throws FlowCutException of type BadInput when no row gives a video; it names the first faulty one
+     */
+    void read(Map<String, String> skipped) {
         if (InputKind.ending(list.name()).equals(PARQUET)) {
             ParquetTable.read(storage.files(), list, this::add);
         } else {
             readText();
         }
         ListColumns chosen = columns();
+        // A shell's pattern also names the notes that lie beside videos, whose lines are no rows.
+        if (videos > 0 || chosen.namesVideos()) {
+            faults.forEach((where, fault) -> skipped.put(where, String.valueOf(fault.getMessage())));
+        }
         if (videos == 0) {
-            throw faults > 0
-                    ? namedFaults.get(0)
-                    : FlowCutException.badInput(list, "the manifest has no lines with videos");
+            throw faults.values().stream()
+                    .findFirst()
+                    .orElseGet(() -> FlowCutException.badInput(list, "the manifest has no lines with videos"));
         }
         List<String> unused = sample.stream().flatMap(chosen::unused).distinct().toList();
         if (!unused.isEmpty()) {
             String hint = "columns count under the headings video_id, start, end, fps, region, ignore and prompts";
             LOG.warn("{}: not used: {}; {}", list, FolderListing.some(unused, SAMPLED), hint);
         }
-        namedFaults.forEach(fault -> LOG.warn("not labelled: {}", fault.getMessage()));
-        if (faults > NAMED) {
-            LOG.warn("not labelled: {} more faulty rows of {}", faults - NAMED, list);
-        }
+        faults.values().stream()
+                .findFirst()
+                .ifPresent(first -> LOG.warn(
+                        "the job will skip {}; the first: {}",
+                        Markdown.count(faults.size(), "faulty row"),
+                        first.getMessage()));
     }
 
     private void readText() {
@@ -119,8 +130,11 @@ final class ManifestReader {
                     || (TEXTS.contains(ending)
                             && CELLS.matcher(new String(start, charset)).lookingAt())) {
                 VideoTable.read(paths, in.readAllBytes(), this::add);
+            } else if (ARRAY.matcher(new String(start, charset)).lookingAt()) {
+                new ListLines(paths, this::add, this::leaveOut)
+                        .readArray(TextFile.text(list.toString(), in.readAllBytes()));
             } else {
-                new ListLines(list, this::add, this::leaveOut).read(in, charset);
+                new ListLines(paths, this::add, this::leaveOut).read(in, charset);
             }
         } catch (IOException e) {
             throw new FlowCutException(ErrorType.BAD_INPUT, list + ": the manifest cannot be read", e);
@@ -148,30 +162,27 @@ final class ManifestReader {
     private void take(ListRow row, ListColumns chosen) {
         Found video;
         try {
-            String heading = chosen.video(row).orElseThrow(() -> ListColumns.missing(row.where()));
-            String cell = row.text(heading).orElseThrow(() -> FlowCutException.badInput(row.where(), "names no video"));
-            video = video(row, row.cells().size() == 1 ? paths.withoutLabels(cell) : cell);
+            video = video(row, chosen);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             String cause = String.valueOf(e.getMessage());
-            leaveOut(cause.startsWith(row.where()) ? e : FlowCutException.badInput(row.where(), cause));
+            leaveOut(row.where(), cause.startsWith(row.where()) ? e : FlowCutException.badInput(row.where(), cause));
             return;
         }
         videos++;
         ids.admit(video).ifPresent(sink);
     }
 
-    private void leaveOut(FlowCutException fault) {
-        if (faults++ < NAMED) {
-            namedFaults.add(fault);
-        }
+    private void leaveOut(String where, FlowCutException fault) {
+        faults.put(where, fault);
     }
 
-    private Found video(ListRow row, String path) {
+    private Found video(ListRow row, ListColumns chosen) {
+        String path = chosen.path(row);
         String where = row.where();
         String uri = paths.uri(where, path);
         Location place = Location.of(uri);
-        Optional<String> id = row.text(ListRow.ID);
+        Optional<String> id = row.single(ListRow.ID);
         if (id.isEmpty()
                 && InputKind.of(place.name()) != InputKind.VIDEO
                 && place.path().filter(Files::notExists).isPresent()) {
@@ -188,14 +199,12 @@ final class ManifestReader {
                 Found.at(place, name, list.parent()).depth(),
                 id.isPresent(),
                 // Other programs put the number of frames under this heading.
-                row.value(ListRow.FRAMES).filter(JsonNode::isArray).map(names -> frames(where, names, place)),
-                choice(row, path),
-                row.text(ListRow.PROMPTS).map(labels -> paths.uri(where, labels)));
+                row.json(ListRow.FRAMES).filter(JsonNode::isArray).map(names -> frames(where, names, place)),
+                choice(row, chosen.footage(row)),
+                row.single(ListRow.PROMPTS).map(labels -> paths.uri(where, labels)));
     }
 
-    private Optional<VideoSource.Choice> choice(ListRow row, String path) {
-        ObjectNode footage = ListColumns.footage(row, path);
-        row.value(ListRow.FOOTAGE).filter(JsonNode::isObject).ifPresent(own -> footage.setAll((ObjectNode) own));
+    private Optional<VideoSource.Choice> choice(ListRow row, ObjectNode footage) {
         return footage.isEmpty()
                 ? Optional.empty()
                 : Optional.of(choices.of(row.where(), footage, mask -> Location.of(paths.uri(row.where(), mask))));

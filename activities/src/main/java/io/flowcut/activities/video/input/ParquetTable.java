@@ -1,15 +1,23 @@
 package io.flowcut.activities.video.input;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Throwables;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SeekableFile;
+import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,11 +33,12 @@ import org.apache.parquet.schema.GroupType;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rows of a Parquet table that another program wrote. Columns of lists and of bytes are not read. */
+/** The rows of a Parquet table that another program wrote. Columns that FlowCut knows are read whatever their type, and others only if they are plain. */
 final class ParquetTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParquetTable.class);
@@ -85,6 +94,10 @@ final class ParquetTable {
     private static List<Type> readable(GroupType group) {
         List<Type> fields = new ArrayList<>();
         for (Type field : group.getFields()) {
+            if (ListColumns.isRead(TextFile.heading(field.getName()))) {
+                fields.add(field);
+                continue;
+            }
             if (field.isRepetition(Type.Repetition.REPEATED)) {
                 continue;
             }
@@ -110,23 +123,49 @@ final class ParquetTable {
         };
     }
 
-    private static ObjectNode json(Group row) {
+    private static JsonNode json(Group group) {
         ObjectNode object = Json.COMPACT.createObjectNode();
-        for (int i = 0; i < row.getType().getFieldCount(); i++) {
-            Type field = row.getType().getType(i);
-            if (row.getFieldRepetitionCount(i) == 0) {
-                continue;
+        for (int i = 0; i < group.getType().getFieldCount(); i++) {
+            Type field = group.getType().getType(i);
+            ArrayNode values = Json.COMPACT.createArrayNode();
+            for (int k = 0; k < group.getFieldRepetitionCount(i); k++) {
+                values.add(field.isPrimitive() ? value(group, i, k) : json(group.getGroup(i, k)));
             }
-            if (!field.isPrimitive()) {
-                object.set(field.getName(), json(row.getGroup(i, 0)));
-                continue;
-            }
-            String text = row.getValueToString(i, 0);
-            switch (field.asPrimitiveType().getPrimitiveTypeName()) {
-                case FLOAT, DOUBLE -> object.put(field.getName(), Double.parseDouble(text));
-                default -> object.put(field.getName(), text);
-            }
+            object.set(field.getName(), field.isRepetition(Type.Repetition.REPEATED) ? values : values.get(0));
         }
-        return object;
+        // A list is a group around a repeated group around each element.
+        GroupType type = group.getType();
+        boolean wraps = LogicalTypeAnnotation.listType().equals(type.getLogicalTypeAnnotation())
+                || (type.isRepetition(Type.Repetition.REPEATED) && !(type instanceof MessageType));
+        return wraps && object.size() == 1 ? object.elements().next() : object;
+    }
+
+    private static JsonNode value(Group group, int field, int index) {
+        PrimitiveType type = group.getType().getType(field).asPrimitiveType();
+        PrimitiveTypeName stored = type.getPrimitiveTypeName();
+        LogicalTypeAnnotation meaning = type.getLogicalTypeAnnotation();
+        String text = group.getValueToString(field, index);
+        if (meaning instanceof LogicalTypeAnnotation.DecimalLogicalTypeAnnotation decimal) {
+            boolean bytes = stored != PrimitiveTypeName.INT32 && stored != PrimitiveTypeName.INT64;
+            BigInteger digits =
+                    bytes ? new BigInteger(group.getBinary(field, index).getBytes()) : new BigInteger(text);
+            return DecimalNode.valueOf(new BigDecimal(digits, decimal.getScale()));
+        }
+        if (meaning instanceof LogicalTypeAnnotation.TimeLogicalTypeAnnotation time) {
+            int decimals = switch (time.getUnit()) {
+                case MILLIS -> 3;
+                case MICROS -> 6;
+                case NANOS -> 9;
+            };
+            return DecimalNode.valueOf(new BigDecimal(new BigInteger(text), decimals));
+        }
+        return switch (stored) {
+            case FLOAT, DOUBLE -> DoubleNode.valueOf(Double.parseDouble(text));
+            // A date as a date, which no setting takes for a number.
+            case INT32 -> TextNode.valueOf(type.stringifier().stringify(group.getInteger(field, index)));
+            case INT64 -> TextNode.valueOf(type.stringifier().stringify(group.getLong(field, index)));
+            case FIXED_LEN_BYTE_ARRAY -> TextNode.valueOf(type.stringifier().stringify(group.getBinary(field, index)));
+            case BINARY, BOOLEAN, INT96 -> TextNode.valueOf(text);
+        };
     }
 }

@@ -22,9 +22,9 @@ final class VideoTable {
     /** @throws FlowCutException of type BadInput when it has neither a known heading nor a video */
     static void read(ListPaths paths, byte[] content, Consumer<ListRow> rows) {
         String file = paths.list().toString();
-        List<Row> written = TextFile.rowsDespiteQuotes(file, TextFile.text(file, content)).stream()
-                .filter(row -> !row.cell(0).matches("#.+"))
-                .toList();
+        List<Row> all = TextFile.rowsDespiteQuotes(file, TextFile.text(file, content));
+        List<Row> written =
+                all.stream().filter(row -> !mayBeComment(paths, row)).toList();
         List<Row> above = written.stream()
                 .takeWhile(row -> row.cells().stream().noneMatch(cell -> namesVideo(paths, cell)))
                 .toList();
@@ -43,11 +43,27 @@ final class VideoTable {
                     file,
                     written.get(first).number());
         }
-        for (Row row : written.subList(first, written.size())) {
-            if (!row.cells().equals(header.cells())) {
+        int start = headings.isEmpty() ? written.get(first).number() : header.number();
+        // Under a heading that is not that of the videos, # begins a number or an id.
+        boolean numbered =
+                headings.size() > 1 && (headings.get(0).equals(ListRow.ID) || !ListColumns.isKnown(headings.get(0)));
+        for (Row row : all) {
+            boolean comment = mayBeComment(paths, row)
+                    && !(numbered
+                            && row.cell(0).matches("#\\S+")
+                            && !row.cell(1).isEmpty());
+            if (row.number() >= start && !comment && !row.cells().equals(header.cells())) {
                 rows.accept(new ListRow(file + " row " + row.number(), cells(row, headings)));
             }
         }
+    }
+
+    private static boolean mayBeComment(ListPaths paths, Row row) {
+        return row.cell(0).matches("#.+")
+                && !paths.exists(row.cell(0))
+                && row.cells().stream()
+                        .skip(1)
+                        .noneMatch(cell -> namesVideo(paths, cell) || ListColumns.isKnown(TextFile.heading(cell)));
     }
 
     private static long known(Row row) {

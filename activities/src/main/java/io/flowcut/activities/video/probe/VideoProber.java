@@ -220,6 +220,12 @@ public record VideoProber(Storage storage, Clock clock) {
     }
 
     private FileSystem.Entry entry(VideoSource source) {
+        source.choice()
+                .map(VideoSource.Choice::fault)
+                .filter(fault -> !fault.isEmpty())
+                .ifPresent(fault -> {
+                    throw new FlowCutException(ErrorType.BAD_INPUT, fault);
+                });
         Location place = Location.of(source.uri());
         FileSystem.Entry entry = storage.files()
                 .stat(place)

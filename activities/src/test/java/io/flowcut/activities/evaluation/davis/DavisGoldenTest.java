@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Golden;
@@ -31,7 +32,7 @@ class DavisGoldenTest {
         List<Clip> truth = DatasetFinder.davis(golden.resolve("gt"), DatasetFinder.UNSUPERVISED, "val");
 
         DavisResult result = new DavisEvaluator(DavisEvaluator.Task.UNSUPERVISED, DavisEvaluator.MAX_PROPOSALS)
-                .evaluate(truth, golden.resolve("pred"));
+                .evaluate(truth, golden.resolve("pred"), new Pairing());
         assertThat(result.sequences()).hasSize(expected.get("sequences").size());
         assertFigures("global", result.metrics(), expected.get("global"));
         for (DavisResult.Sequence sequence : result.sequences()) {
@@ -74,8 +75,8 @@ class DavisGoldenTest {
                         PalettePng.encode(new LabelMap(map.width(), map.height(), mask)));
             }
         }
-        SingleObjectEvaluator.Sequence judo =
-                new SingleObjectEvaluator().evaluate(new Clip("judo", folder.resolve("gt")), folder.resolve("pred"));
+        SingleObjectEvaluator.Sequence judo = new SingleObjectEvaluator()
+                .evaluate(new Clip("judo", folder.resolve("gt")), folder.resolve("pred"), new Pairing());
         assertThat(judo.frames()).hasSize(object.get("J-perFrame").size() - 2);
         for (SingleObjectEvaluator.Choice choice : SingleObjectEvaluator.Choice.values()) {
             DavisResult.Subject score = judo.score(choice);

@@ -110,4 +110,16 @@ class DownloadsTest {
     void oneFrameOfAnotherExposureLeavesTheOthersTheirContrast(String input) {
         assertThat(probeTheSquare(input).warnings()).anyMatch(warning -> warning.contains("far brighter or darker"));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"decimal", "time", "bytes"})
+    void aSettingInParquetIsAppliedWhateverItsType(String type) {
+        FootageConfig settings = resolve(type + ".parquet").get(0).settings();
+        assertThat(List.of(settings.start(), settings.region())).containsExactly("0.5", "0,0,8,4");
+    }
+
+    @Test
+    void aDateIsRefusedAsAStart() {
+        badInput(() -> resolve("date.parquet"), "date.parquet", "start");
+    }
 }

@@ -137,4 +137,21 @@ class VideoTableTest {
     void whatIsWrongIsNamedWithItsRow(String lines, String cause) {
         badInput(() -> resolve(lines.replace('~', '\n')), "list.csv", cause);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            path,preview~gone/a.mp4,videos/ä.mp4 => gone/a.mp4
+            video,preview~gone/a.mp4,videos/ä.mp4 => gone/a.mp4
+            gone/a.mp4,videos/ä.mp4 => gone/a.mp4
+            folder,filename~videos,ä.mp4~videos,b.mp4 => videos/ä.mp4~videos/b.mp4
+            path,filename~videos,ä.mp4 => videos/ä.mp4
+            folder,filename~gone,a.mp4 => gone/a.mp4
+            videos/ä.mp4~videos/frames of b 2 => videos/ä.mp4
+            `# a comment~#1,videos/ä.mp4` => videos/ä.mp4
+            """)
+    void aRowGivesTheFileThatItNamesAndNoOther(String lines, String paths) throws IOException {
+        assertThat(resolve(lines.replace('~', '\n')))
+                .map(video -> Location.of(video.uri()).in(Location.of(root)))
+                .containsExactly(paths.split("~"));
+    }
 }
