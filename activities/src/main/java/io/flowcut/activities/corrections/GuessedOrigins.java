@@ -26,7 +26,7 @@ final class GuessedOrigins {
         Map<String, List<TrackMask>> removed = new LinkedHashMap<>();
         corrections.removed().forEach(masks -> removed.put(Corrections.digest(masks), masks));
         // What may have been made of a removed track, with its origins.
-        Map<List<TrackMask>, Set<String>> later = new IdentityHashMap<>();
+        IdentityHashMap<List<TrackMask>, Set<String>> later = new IdentityHashMap<>();
         corrections.tracks().forEach(one -> later.put(one.masks(), one.origins()));
         corrections.removals().stream()
                 .filter(one -> removed.containsKey(one.masks()))

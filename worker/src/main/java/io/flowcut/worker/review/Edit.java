@@ -27,6 +27,7 @@ record Edit(Action action, List<Target> targets) {
         @JsonSubTypes.Type(value = Accept.class, name = "accept"),
         @JsonSubTypes.Type(value = Delete.class, name = "delete"),
         @JsonSubTypes.Type(value = Restore.class, name = "restore"),
+        @JsonSubTypes.Type(value = RestoreConfirmed.class, name = "restore-confirmed"),
         @JsonSubTypes.Type(value = Name.class, name = "name"),
         @JsonSubTypes.Type(value = Join.class, name = "join"),
         @JsonSubTypes.Type(value = Split.class, name = "split"),
@@ -40,12 +41,11 @@ record Edit(Action action, List<Target> targets) {
 
     record Delete() implements Action {}
 
-    /**
-     * Takes back the corrections of some tracks, or without tracks the deletions of a video.
-     *
-     * @param confirmed whether the person has answered the {@link Question}
-     */
-    record Restore(boolean confirmed) implements Action {}
+    /** Takes back the corrections of some tracks, or without tracks the deletions of a video. */
+    record Restore() implements Action {}
+
+    /** Takes back the corrections of some tracks, after the person has answered the {@link Question}. */
+    record RestoreConfirmed() implements Action {}
 
     /** @param name {@code object} takes a person's name back */
     record Name(String name) implements Action {}
@@ -73,8 +73,8 @@ record Edit(Action action, List<Target> targets) {
             tracks.forEach(edits::delete);
         } else if (action instanceof Restore && tracks.isEmpty()) {
             edits.restoreDeleted();
-        } else if (action instanceof Restore restore) {
-            if (!restore.confirmed()) {
+        } else if (action instanceof Restore || action instanceof RestoreConfirmed) {
+            if (action instanceof Restore) {
                 askAbout(edits.removedOnAGuess(tracks));
             }
             edits.restore(tracks);

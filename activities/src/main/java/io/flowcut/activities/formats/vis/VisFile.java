@@ -112,12 +112,12 @@ public final class VisFile {
 
     private Optional<String> namedBy = Optional.empty();
 
-    /** @param results whether scores must be there, and ids need not */
     private final Pairing pairing = new Pairing();
 
     /** By the index of a result whose file lists its own videos. */
     private final Map<Integer, PairedFrames> framesOfTruth = new HashMap<>();
 
+    /** @param results whether scores must be there, and ids need not */
     private VisFile(Path path, boolean results) {
         file = new JsonFile(path);
         this.results = results;
