@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("extended")
 class LongVideoTest {
     private static final int HEAP_MIB = 80;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Further rounds with the default model. */
 @Tag("slow")
+@Tag("extended")
 class RoundsCommandTest extends CommandTest {
     private static final String[] RANGE = {"--start", "2f", "--end", "14f", "--fps", "12"};
     private static final String[] TRAINING = {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code label --learn-from} with real trainings, on clips of two dark squares and a red one that stands still. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LearnFromTest {
     private static final int WIDTH = 128;

@@ -22,6 +22,7 @@ import org.openqa.selenium.Keys;
 
 /** The loop of marking and learning in Chromium, from videos without tracks on. */
 @Tag("slow")
+@Tag("extended")
 class LearningPageTest {
     private static final String FIRST = "first";
     private static final String SECOND = "second";

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stored objects vanish just before a step of a job, which still ends with the same bytes. */
 @Tag("slow")
+@Tag("extended")
 class LostObjectsTest {
     @TempDir
     Path folder;

@@ -139,6 +139,7 @@ class PublishingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @Tag("slow")
+    @Tag("extended")
     void onADiskTheRetryLeavesTheOutputOfAnUndisturbedRun(Publisher job) throws Exception {
         storage = open(new Storage(options(""), StorageListener.NONE, faults::around));
         direct = DiskFiles.FAST;
@@ -150,6 +151,7 @@ class PublishingFaultsTest {
     @ParameterizedTest
     @EnumSource(names = {"LABEL_VIDEOS", "ASSEMBLE", "TRAIN"})
     @Tag("slow")
+    @Tag("extended")
     void inS3TheRetryLeavesTheOutputOfAnUndisturbedRun(Publisher job) throws Exception {
         S3Server server = open(new S3Server(folder.resolve("s3")));
         storage = open(new Storage(options(open(faults.before(server)).endpoint())));
@@ -161,6 +163,7 @@ class PublishingFaultsTest {
     @ParameterizedTest
     @CsvSource({"files, packed", "packed, files"})
     @Tag("slow")
+    @Tag("extended")
     void theRetryLeavesOneLayoutWhicheverWasThereBefore(String before, String after) throws Exception {
         labelling = CONFIG.with("dataset.layout", before);
         later = CONFIG.with("dataset.layout", after);
@@ -396,6 +399,7 @@ class PublishingFaultsTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void publishingInS3ReportsProgressAndLosesNothingToACleanUpOrAStop() throws Exception {
         S3Server server = open(new S3Server(folder.resolve("s3")));
         storage = open(new Storage(options(server.endpoint())));

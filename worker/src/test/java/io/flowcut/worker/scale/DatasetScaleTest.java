@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number. 2,000 of them by default; the property flowcut.scale.videos sets another number.
  */
 @Tag("slow")
+@Tag("extended")
 class DatasetScaleTest {
     private static final int VIDEOS = Integer.getInteger("flowcut.scale.videos", 2_000);
 

@@ -14,6 +14,7 @@ import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.observability.Observability;
+import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.worker.service.TemporalConnection;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The program on a real Temporal server. */
 @Timeout(3600)
 @Tag("slow")
+@Tag("extended")
 class RealServiceTest {
     /** Clips of {@link #manyClips}; the property sets another number. */
     private static final int CLIPS = Integer.getInteger("flowcut.real.clips", 6);
@@ -247,7 +249,7 @@ class RealServiceTest {
                         service,
                         config,
                         Set.of(WorkerQueue.CPU, WorkerQueue.GPU),
-                        new StandardPipeline(Map.of()),
+                        new RequestPipeline(new StandardPipeline(environment), environment),
                         observability)) {
             worker.start();
             List<String> submit = new ArrayList<>(List.of(

@@ -141,6 +141,7 @@ class DeviceFaultTest {
     }
 
     @Test
+    @Tag("extended")
     void errorsThatPassAndALackOfMemoryCostNoWorker() throws Exception {
         for (Method method : List.of(CUTS, OUTLINES)) {
             String job = submit(method, Fault.PASSING, Fault.OUT_OF_MEMORY);
@@ -177,6 +178,7 @@ class DeviceFaultTest {
     }
 
     @Test
+    @Tag("extended")
     void aNoticeOfFifteenSecondsIsEnoughToHandBackAStepThatCannotEnd() throws Exception {
 
         // As in the chart's example for GKE.

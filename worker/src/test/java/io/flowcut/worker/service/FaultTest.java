@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("extended")
 class FaultTest {
     private static final int VIDEOS = 2;
     private static final int FRAMES = 24;

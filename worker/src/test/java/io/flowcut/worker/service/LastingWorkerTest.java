@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One worker on a real Temporal server outlives the models that it runs. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LastingWorkerTest {
     @TempDir

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("extended")
 class MutualTlsTest {
     private static final String PASSWORD = "not-for-logs-keystore";
     private static final String API_KEY = "not-for-logs-temporal-api-key";

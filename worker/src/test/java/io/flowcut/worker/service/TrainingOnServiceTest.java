@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A training with the real model on a real Temporal server, by two worker processes that are killed, stopped, or lose their device. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class TrainingOnServiceTest {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs on real Temporal and MLflow that are submitted and left. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class UnattendedJobsTest {
     private static final String DESCRIPTION = "mlflow.note.content";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Workers of releases and of today share jobs on a real Temporal server. */
 @Tag("slow")
+@Tag("extended")
 class UpgradeTest {
     private static final int VIDEOS = 4;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A worker in a process of its own on a real Temporal server, as a cluster sees it. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("extended")
 class WorkerLifeTest {
     /** Longer than the test may take: a step that is not handed back never goes on. */
     private static final String NO_TIMEOUT = "chunk.heartbeatTimeout=600";

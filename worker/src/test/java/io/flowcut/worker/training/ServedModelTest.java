@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Models are trained, and then run in FlowCut, in Python's ONNX Runtime, as MLflow's Python function and behind its REST server. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ServedModelTest {
     private static final String CHAMPION = "models:/flowcut@champion";

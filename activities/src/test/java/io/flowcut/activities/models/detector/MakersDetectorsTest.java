@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Detectors as their makers export them, against what the makers' own code finds with them: see detectors/reference.py. */
 @Tag("slow")
+@Tag("extended")
 class MakersDetectorsTest {
     private static final String DETR = "facebook/detr-resnet-50";
     private static final List<String> NAMES = List.of("person", "traffic light", "driver's cab", "Straßenbahn: alt");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Against a Mask2Former of transformers with random weights, at the size of the preset r50: see pretrained/mask2former.py. */
 @Tag("slow")
+@Tag("extended")
 class InitialWeightsTest {
 
     private static final NetworkConfig R50 =

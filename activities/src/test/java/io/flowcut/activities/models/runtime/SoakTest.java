@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** In a process of its own, whose long command line ONNX Runtime must bear as well. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
+@Tag("extended")
 class SoakTest {
     private static final int FRAMES = 1000;
     /** A fifth of what would be left behind if nothing but the transformer's inputs leaked. */

@@ -187,6 +187,7 @@ class SceneTrainingTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void fromOneFrameItLearnsClassesAndObjectsThatTouchAndASecondRoundStartsThere() {
         IntUnaryOperator colours = k -> k % 2 == 0 ? RED : BLUE;
         Map<Integer, String> all = Map.of(0, "red", 1, "blue", 2, "red", 3, "blue", 4, "red", 5, "blue");
@@ -204,6 +205,7 @@ class SceneTrainingTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void inAPartlyLabelledFrameItFindsTheOthersButNeitherTheWallNorWhatWasDeleted() {
         Discs discs = new Discs(k -> k == 3 ? RUST : RED, Map.of(0, "disc", 1, "disc"), List.of(disc(3, 0)));
         assertThat(learn(discs)).extracting(SceneTrainingTest::discOf).containsExactlyInAnyOrder(0, 1, 2, 4, 5);

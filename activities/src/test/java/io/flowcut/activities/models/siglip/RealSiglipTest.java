@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The network as its authors published it, against what {@code tools/models/siglip_reference.py} computed with {@code transformers}. */
 @Tag("slow")
+@Tag("extended")
 class RealSiglipTest {
 
     private static Siglip siglip;

@@ -83,6 +83,7 @@ class SoloExportTest {
 
     @ParameterizedTest
     @Tag("slow")
+    @Tag("extended")
     @ValueSource(strings = {"", "random"})
     void forAGpuATrainedModelHasAKernelForEachNodeAndGivesTheSameInBatches(String kind) throws IOException {
         NetworkConfig config =

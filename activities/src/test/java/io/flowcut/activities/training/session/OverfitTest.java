@@ -29,6 +29,7 @@ class OverfitTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void learnsEightClips() {
         TrainingConfig config = TinyTraining.config(MOST_STEPS, 4, 1, 6, 32);
         ClipSource clips = new ShapeClips(CLIPS, TinyTraining.HEIGHT, TinyTraining.WIDTH);

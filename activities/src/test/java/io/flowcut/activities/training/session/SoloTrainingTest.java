@@ -97,6 +97,7 @@ class SoloTrainingTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void itLearnsMasksAndClassesAndKeepsThemInTheNextRound() {
         train(60, "scratch", session -> {
             advance(session, 60);
@@ -143,6 +144,7 @@ class SoloTrainingTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void resumedOnAHostWithoutItsSamplesItEndsWithTheSameFile() {
         train(4, "scratch", session -> {
             advance(session, 2);
@@ -161,6 +163,7 @@ class SoloTrainingTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void halfPrecisionGivesAboutTheSameLoss() {
         List<Double> losses = new ArrayList<>();
         for (DataType each : List.of(DataType.FLOAT32, DataType.FLOAT16)) {

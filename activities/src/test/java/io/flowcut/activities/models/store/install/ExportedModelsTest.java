@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real architectures with random weights, exported by export_models.py: Java's engines give torch's outputs. */
 @Tag("slow")
+@Tag("extended")
 class ExportedModelsTest {
     @ParameterizedTest
     @ValueSource(strings = {"dino-vits8", "dinov2-vits14", "dinov3-vits16", "raft-small", "raft-large"})
