@@ -184,7 +184,7 @@ class Store extends EventTarget {
             remove: "Remove them",
           });
           if (!answer) throw new Refusal(400, "Nothing was restored.");
-          return send({ type: "restore-confirmed" });
+          return send({ kind: "restore-confirmed" });
         }
         if (error.status !== 409) throw error;
         // The queue or another tab has changed the video. That is no obstacle if it left these tracks alone.
