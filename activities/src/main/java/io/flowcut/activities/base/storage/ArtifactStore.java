@@ -11,7 +11,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -373,6 +375,18 @@ public class ArtifactStore implements RecordStore {
      */
     public void keep(String id, byte[] manifest) {
         files.write(folder("manifests").resolve(requireKey(id)), out -> out.write(manifest));
+    }
+
+    /** The ids with a prefix whose manifests were kept last. */
+    public List<String> lastKept(String prefix, int count) {
+        List<FileSystem.Entry> all = new ArrayList<>();
+        files.walk(folder("manifests"), all::add);
+        return all.stream()
+                .sorted(Comparator.comparing(FileSystem.Entry::modified).reversed())
+                .map(entry -> entry.location().name())
+                .filter(id -> id.startsWith(prefix))
+                .limit(count)
+                .toList();
     }
 
     /** A manifest that is kept; empty when there is none. */

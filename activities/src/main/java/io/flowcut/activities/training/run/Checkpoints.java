@@ -8,21 +8,22 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingData;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints of a round in the artifact store. The key of the round leads to the last one, which is all that a
- * process needs to continue. Earlier ones are deleted, except for files that the last one still uses.
+ * process needs to continue. Earlier ones are deleted, except for files that the last one, or another training, still uses.
  */
 final class Checkpoints {
     /** To be raised when the same data and configuration give another model. */
@@ -30,6 +31,11 @@ final class Checkpoints {
 
     private static final String MEDIA_TYPE = "application/vnd.flowcut.checkpoint+json";
     private static final String START_TYPE = "application/vnd.flowcut.round-start+json";
+    private static final String MANIFEST = "training-";
+
+    /** Limits the requests for a checkpoint. A training that has rested for longer than so many others, and loses a file, begins its round again. */
+    private static final int TRAININGS_ASKED = 32;
+
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
     /**
@@ -61,11 +67,20 @@ final class Checkpoints {
         last = store.find(key);
     }
 
-    /** The last checkpoint; one that is damaged counts as none. */
+    /** The last checkpoint; one that is damaged or has lost a file counts as none. */
     Optional<RoundState> latest() {
         try {
-            return last.map(ref -> state(ref, read(store, ref)));
+            return last.map(ref -> {
+                Checkpoint checkpoint = read(store, ref);
+                store.forEach(parts(checkpoint), part -> {
+                    if (store.present(part).isEmpty()) {
+                        throw FlowCutException.lost(part.uri(), "missing", null);
+                    }
+                });
+                return state(ref, checkpoint);
+            });
         } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             log.warn("a checkpoint is left out: {}", e.getMessage());
             return Optional.empty();
         }
@@ -110,7 +125,7 @@ final class Checkpoints {
         byte[] content = Json.bytes(checkpoint);
         ArtifactRef ref = store.put(MEDIA_TYPE, content);
         requireLast();
-        store.keep("training-" + key, content);
+        store.keep(MANIFEST + key, content);
         store.link(key, ref);
         // A heartbeat or a tracking server may speak of these steps only when another host can go on from them.
         Optional<ArtifactRef> before = last;
@@ -135,15 +150,38 @@ final class Checkpoints {
             log.warn("the checkpoint before cannot be removed: {}", e.getMessage());
             return;
         }
-        Set<String> needed = new HashSet<>();
-        List<StoredFile> files = new ArrayList<>(present.files());
-        // What a session saves and what it exports may be the same bytes.
-        present.state().best().ifPresent(best -> files.addAll(new StoredFolder(store).files(best.files())));
-        files.forEach(file -> needed.add(file.artifact().sha256()));
-        present.curve().forEach(part -> needed.add(part.sha256()));
+        Set<String> needed = neededByOthers();
+        parts(present).forEach(part -> needed.add(part.sha256()));
         Stream.concat(gone.files().stream().map(StoredFile::artifact), gone.curve().stream())
                 .filter(part -> needed.add(part.sha256()))
                 .forEach(store::delete);
         store.delete(old);
+    }
+
+    /** The objects that a training needs to go on from a checkpoint. */
+    private List<ArtifactRef> parts(Checkpoint checkpoint) {
+        List<StoredFile> files = new ArrayList<>(checkpoint.files());
+        // What a session saves and what it exports may be the same bytes.
+        checkpoint.state().best().ifPresent(best -> files.addAll(new StoredFolder(store).files(best.files())));
+        return Stream.concat(files.stream().map(StoredFile::artifact), checkpoint.curve().stream())
+                .toList();
+    }
+
+    /** Equal files are one object, and trainings that differ only in their length pass through equal states. */
+    private Set<String> neededByOthers() {
+        Set<String> needed = ConcurrentHashMap.newKeySet();
+        List<String> others = store.lastKept(MANIFEST, TRAININGS_ASKED).stream()
+                .map(id -> id.substring(MANIFEST.length()))
+                .filter(other -> !other.equals(key))
+                .toList();
+        store.forEach(store.links(others).values(), other -> {
+            try {
+                parts(read(store, other)).forEach(part -> needed.add(part.sha256()));
+            } catch (FlowCutException e) {
+                e.rethrowUnless(ErrorType.LOST_ARTIFACT);
+                log.debug("another training has just replaced its checkpoint, or lost it: {}", e.getMessage());
+            }
+        });
+        return needed;
     }
 }

@@ -320,4 +320,28 @@ class LegTrainerTest {
                 .allSatisfy(point -> assertThat(point.values().get("train/reducedBatch"))
                         .isEqualTo(point.step() > 20 ? Double.valueOf(1) : null));
     }
+
+    @Test
+    void aLongerTrainingKeepsTheFilesThatItSharesWithAnotherOne() {
+        LegResult shorter = trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {});
+        LegResult longer = trainer(ENDLESS).run(leg(prepared(30), 30, 10), heartbeat -> {});
+        assertThat(weights(longer)).isEqualTo(weights(shorter));
+        trainer(ENDLESS).run(leg(longer.state(), 30, 30), heartbeat -> {});
+        assertThat(prepared(20).step()).isEqualTo(10);
+        assertThat(weights(trainer(ENDLESS).run(leg(shorter.state(), 20, 20), heartbeat -> {})))
+                .isEqualTo(undisturbed(20));
+    }
+
+    @Test
+    void aRoundWhoseCheckpointHasLostAFileBeginsAgain() {
+        RoundState half =
+                trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {}).state();
+        store.delete(Checkpoints.read(store, half.checkpoint().orElseThrow())
+                .files()
+                .get(0)
+                .artifact());
+        assertThat(prepared(20).step()).isZero();
+        assertThat(weights(trainer(ENDLESS).run(leg(prepared(20), 20, 20), heartbeat -> {})))
+                .isEqualTo(undisturbed(20));
+    }
 }
