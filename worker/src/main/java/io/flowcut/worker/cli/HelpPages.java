@@ -49,7 +49,7 @@ final class HelpPages {
             "Settings",
             "--config --set",
             "On a cluster",
-            "--temporal --again --replace --priority --fairness-key");
+            "--temporal --detach --again --replace --priority --fairness-key");
 
     private HelpPages() {}
 

@@ -91,6 +91,8 @@ class EvaluateDavisCommandTest extends CommandTest {
         assertThat(out.toString()).contains("best by truth").contains("1 of 2 sequences scored");
         assertThat(ImageIO.read(folder.resolve("worst.png").toFile()).getWidth())
                 .isGreaterThan(600);
+        assertThat(err.toString()).contains("videos of the ground truth without predictions: b");
+        err.getBuffer().setLength(0);
         assertThat(evaluate("root", "--year", "2016", "--set", "val")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString().strip()).hasLineCount(1).contains("pred").contains("no folder");
         assertThat(evaluate("root", "--sheet", sheet)).isEqualTo(ExitCode.USAGE);

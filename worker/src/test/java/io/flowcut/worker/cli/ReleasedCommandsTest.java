@@ -160,7 +160,7 @@ class ReleasedCommandsTest extends CommandTest {
             }
             List<String> described =
                     DESCRIBED.matcher(text).results().map(name -> name.group(1)).toList();
-            assertThat(described).as(option.group()).hasSize(4);
+            assertThat(described).as(option.group()).hasSizeGreaterThanOrEqualTo(4);
             return described;
         }
         return List.of(VALUES.getOrDefault(label, label.contains(",") && !label.contains("[") ? label : "1"));

@@ -7,7 +7,9 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
 import io.flowcut.mlflow.TrackingEvent.MetricsLogged;
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.TrackingEvent.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -31,6 +33,7 @@ class TrackedEvaluationTest extends CommandTest {
         outbox.append("label-9", started(9, "now"));
         outbox.append("label-10", started(10, "now"));
         outbox.append("label-11", started(11, "others"));
+        outbox.runs().forEach(run -> outbox.append(run, new RunEnded(Status.FINISHED, 12)));
     }
 
     private void summary(String digest) throws IOException {
@@ -47,8 +50,8 @@ class TrackedEvaluationTest extends CommandTest {
     }
 
     private List<MetricPoint> points() {
-        assertThat(outbox.all("label-9")).hasSize(1);
-        assertThat(outbox.all("label-11")).hasSize(1);
+        assertThat(outbox.all("label-9")).hasSize(2);
+        assertThat(outbox.all("label-11")).hasSize(2);
         return outbox.all("label-10").stream()
                 .map(Outbox.Entry::event)
                 .filter(MetricsLogged.class::isInstance)
