@@ -59,7 +59,9 @@ RUNS = {
     "davis17-cuts-appearance": Run("davis17", f"{CUTS} --set ncut.alpha=1", reuses="davis17-cuts"),
     "davis17-cuts-motion": Run("davis17", f"{CUTS} --set ncut.alpha=0", reuses="davis17-cuts"),
     "davis17-cuts-flow-image": Run("davis17", FLOW_IMAGE),
-    "davis17-cuts-flow-image-alone": Run("davis17", f"{FLOW_IMAGE} --set ncut.alpha=0", reuses="davis17-cuts-flow-image"),
+    "davis17-cuts-flow-image-alone": Run(
+        "davis17", f"{FLOW_IMAGE} --set ncut.alpha=0", reuses="davis17-cuts-flow-image"
+    ),
     "davis17-cuts-dinov2": Run(
         "davis17", f"{CUTS} --set features.model=dinov2-small --set features.size=auto --set ncut.tau=0.2", (DINOV2,)
     ),

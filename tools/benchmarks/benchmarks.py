@@ -8,7 +8,7 @@ The first form scores methods on sets, and compares with scores.csv. It exits wi
 recorded copies. Each call labels again, and reuses the steps in OUT whose versions and settings are the same. It needs
 numpy, Pillow and OpenCV, and ffmpeg for copies. The generated sets need nothing of DATA.
 
-DATA has the folders davis17, third, scenes, fixed, grey and street, with Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
+DATA has folders davis17, third, scenes, fixed, grey and street, with Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
 gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
