@@ -79,6 +79,7 @@ class DoctorCommandTest extends CommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void theBenchmarkMeasuresEveryNetworkAndGoesOnAfterOneThatFails() throws IOException {
         String cache = cacheWithANetwork();
         TinyModels.addSam(folder.resolve("cache"));
@@ -143,6 +144,7 @@ class DoctorCommandTest extends CommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void everyCheckThatFailsGetsItsLineAndNoSecret() throws IOException {
         String nobody = "127.0.0.1:" + closedPort();
         Files.writeString(folder.resolve("file"), "");

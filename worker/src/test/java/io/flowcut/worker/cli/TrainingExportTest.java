@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Exports that other programs train on. */
 @Tag("slow")
+@Tag("extended")
 class TrainingExportTest extends CommandTest {
 
     private static final Rle CORNER = Rle.ofBox(new Box(0, 0, 8, 8), 96, 64);

@@ -82,7 +82,8 @@ class MlflowOnS3Test {
             assertThat(runs).hasSize(1);
             assertThat(runs.at("/0/info/status").asText()).isEqualTo("FINISHED");
             List<String> keys = s3.keys("mlflow/workspaces/team-a/");
-            assertThat(keys).hasSize(2);
+            assertThat(keys).hasSize(3);
+            assertThat(keys.get(2)).contains("/models/m-").endsWith("/state.bin");
             assertThat(keys.get(0)).endsWith("/checkpoints/state.bin");
             assertThat(s3.file(keys.get(0))).hasBinaryContent(content);
         }

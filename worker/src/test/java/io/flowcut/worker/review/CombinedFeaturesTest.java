@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * names its steps.
  */
 @Tag("slow")
+@Tag("extended")
 class CombinedFeaturesTest {
     private static final int STEPS = 12;
     private static final Rle NOTHING = Rle.full(WIDTH, HEIGHT).inverted();

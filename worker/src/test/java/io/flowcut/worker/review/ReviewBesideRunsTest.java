@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Edits outlive kills and later labellings, on a disk and in S3. */
 @Tag("slow")
+@Tag("extended")
 class ReviewBesideRunsTest {
     private static final String VIDEO = "clip";
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Prompts through whole runs, with the real weights of SAM 2.1. */
 @Tag("slow")
+@Tag("extended")
 class PromptsRunTest {
     private static final int FRAMES = 7;
 

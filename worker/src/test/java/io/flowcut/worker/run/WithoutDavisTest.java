@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The program runs with empty files in the place of all shipped weights, so that any use of them fails. */
 @Tag("slow")
+@Tag("extended")
 class WithoutDavisTest {
     @TempDir
     Path folder;

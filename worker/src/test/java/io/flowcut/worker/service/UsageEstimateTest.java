@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the estimates of {@code flowcut plan} to the counts of real jobs. Where it fails, the constants of {@code JobUsage} are out of date. */
 @Tag("slow")
+@Tag("extended")
 class UsageEstimateTest {
     /** Two parts of background subtraction. */
     private static final int FRAMES = 250;

@@ -75,6 +75,7 @@ class PaperExperimentTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void oneCommandRunsAllStagesAsOneRunToWhichEvaluationsAddTheirMetrics() throws Exception {
         RealMlflow mlflow = RealMlflow.shared();
         TinyModels.create(folder.resolve("models"));
@@ -120,6 +121,7 @@ class PaperExperimentTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void theRecipeForACpuNeedsNoModelShowsItsStagesAndKeepsAnArena() throws IOException {
         environment.put("FLOWCUT_MODELS_CACHE", folder.resolve("empty").toString());
         environment.put("FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch").toString());

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code flowcut train} as a user has it, with a real MLflow server; only the network is faked. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class TrainCommandTest {
     private static final int KILLS = 2;

@@ -54,6 +54,7 @@ class CapacityTest {
 
     @Test
     @Tag("slow")
+    @Tag("extended")
     void clipsAreOfferedForTwiceTheSlotsAndForWorkersThatJoinWhileNoneEnds() throws Exception {
         DatasetWorkflow job = start(14, DatasetConfig.DEFAULT);
         await(() -> steps.calls("flow").size() == 8);

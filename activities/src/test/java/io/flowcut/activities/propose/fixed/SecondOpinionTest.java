@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("extended")
 class SecondOpinionTest {
     @ParameterizedTest
     @CsvSource({"street/Videos/PETS09-S2L1.mp4,true", "subjects/Videos/ball.mp4,false", "third/Videos/marple2.mp4,false"

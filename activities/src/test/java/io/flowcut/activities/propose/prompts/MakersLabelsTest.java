@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Datumaro, supervision, Ultralytics and Label Studio write one scene in their formats, and FlowCut gets it back or refuses by name. */
 @Tag("slow")
+@Tag("extended")
 class MakersLabelsTest {
     private static final Map<String, Integer> IDENTITIES = Map.of("crab", 1, "fish", 2);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("extended")
 class ResumedProbeTest {
     private static final int FRAMES = Survey.SECTION + 300;
     private static final int SIDE = 48;
