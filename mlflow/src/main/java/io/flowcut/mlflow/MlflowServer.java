@@ -113,6 +113,17 @@ final class MlflowServer implements AutoCloseable {
         }
     }
 
+    /** Deletes a second open run with this key, whose maker was killed before it could give way. Returns whether there was one. */
+    boolean deleteDuplicate(Run run, String runKey) {
+        Optional<String> duplicate = searchAll(run.experiment(), runKey)
+                .filter(found -> found.getStatus() == RunStatus.RUNNING)
+                .map(RunInfo::getRunId)
+                .filter(id -> !id.equals(run.id()))
+                .findFirst();
+        duplicate.ifPresent(client::deleteRun);
+        return duplicate.isPresent();
+    }
+
     /** The run with this key in the experiment of this name. */
     Optional<Run> find(String experiment, String runKey) {
         return readableExperiment(experiment).flatMap(id -> findRun(id, runKey));

@@ -70,12 +70,14 @@ final class Push {
         if (outbox.pending(runKey).isEmpty()) {
             return;
         }
+        boolean open = !hasSentEnd(runKey);
         RunStarted started = outbox.started(runKey);
         MlflowServer.Run run = ensureRun(runKey, started);
         pages.put(runKey, server.page(run));
         Predicate<TrackingEvent> skipped = skipped(runKey, run, started);
         List<TrackingEvent> putBack = new ArrayList<>();
-        for (Outbox.Entry entry : outbox.pending(runKey)) {
+        List<Outbox.Entry> pending = outbox.pending(runKey);
+        for (Outbox.Entry entry : pending) {
             alive.run();
             if (skipped.test(entry.event())) {
                 outbox.markSent(runKey, entry.end());
@@ -88,6 +90,18 @@ final class Push {
                 events++;
             }
         }
+        if (open && !hasEnd(pending) && hasSentEnd(runKey)) {
+            // Another process has ended the run meanwhile, and a request of this one may have reopened it after that.
+            outbox.end(runKey).ifPresent(end -> server.endRun(run.id(), end.status(), end.endMillis()));
+        }
+    }
+
+    private boolean hasSentEnd(String runKey) {
+        return outbox.hasEnded(runKey) && !hasEnd(outbox.pending(runKey));
+    }
+
+    private static boolean hasEnd(List<Outbox.Entry> entries) {
+        return entries.stream().anyMatch(entry -> entry.event() instanceof RunEnded);
     }
 
     /** The events that are never sent: a version consists of the files of its own training, and these do not change. */
@@ -109,7 +123,7 @@ final class Push {
         Optional<String> parent =
                 started.parent().map(key -> ensureRun(key, outbox.started(key)).id());
         MlflowServer.Run run = server.ensureRun(runKey, started);
-        if (run.created()) {
+        if (run.created() || (outbox.hasEnded(runKey) && server.deleteDuplicate(run, runKey))) {
             // What was sent before went to another server, or to a run that has been deleted since.
             outbox.markSent(runKey, 0);
         }

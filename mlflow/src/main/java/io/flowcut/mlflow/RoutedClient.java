@@ -42,6 +42,11 @@ final class RoutedClient extends MlflowClient {
         return send(path, json);
     }
 
+    @Override
+    public void deleteRun(String run) {
+        post("runs/delete", Map.of("run_id", run));
+    }
+
     JsonNode get(String path, Map<String, String> parameters) {
         String query = parameters.entrySet().stream()
                 .map(one -> one.getKey() + "=" + URLEncoder.encode(one.getValue(), StandardCharsets.UTF_8))

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import okhttp3.Credentials;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -333,5 +335,58 @@ class PushTest {
 
         assertThat(push().warning(trouble -> trouble)).isEmpty();
         assertThat(server.requests("model-versions/create")).hasSize(1);
+    }
+
+    private void serverHas(String... idsAndStates) {
+        String runs = Stream.of(idsAndStates)
+                .map(run -> "{\"info\":{\"run_id\":\"%s\",\"experiment_id\":\"1\",\"status\":\"%s\"}}"
+                        .formatted((Object[]) run.split(" ")))
+                .collect(Collectors.joining(","));
+        server.on("runs/search", exchange -> {
+            server.read(exchange);
+            FakeMlflow.answer(exchange, 200, "{\"runs\":[" + runs + "]}");
+        });
+    }
+
+    @Test
+    void aRunThatAnotherProcessEndsWhileItIsReopenedStaysEnded() {
+        serverHas("a KILLED");
+        server.on("runs/update", exchange -> {
+            server.read(exchange);
+            if (!outbox.hasEnded(RUN)) {
+                outbox.append(RUN, new RunEnded(Status.FINISHED, 2));
+                outbox.markSent(RUN, outbox.all(RUN).get(1).end());
+            }
+            FakeMlflow.answer(exchange, 200, "{}");
+        });
+        assertThat(push().trouble()).isEmpty();
+        assertThat(server.requests("runs/update"))
+                .map(request -> request.text().contains("FINISHED"))
+                .containsExactly(false, true);
+    }
+
+    @Test
+    void aDuplicateThatAKilledProcessMadeIsDeletedAtTheEnd() {
+        serverHas("first RUNNING", "second RUNNING");
+        outbox.append(RUN, new RunEnded(Status.FINISHED, 2));
+        assertThat(push().trouble()).isEmpty();
+        assertThat(server.requests("runs/delete"))
+                .singleElement()
+                .satisfies(request -> assertThat(request.text()).contains("second"));
+        assertThat(ended()).isTrue();
+    }
+
+    @Test
+    void ofTwoProcessesThatMakeARunAtOnceTheLaterOneGivesWay() {
+        serverHas();
+        server.on("runs/create", exchange -> {
+            server.read(exchange);
+            serverHas("theirs RUNNING", "ours RUNNING");
+            FakeMlflow.answer(exchange, 200, "{\"run\":{\"info\":{\"run_id\":\"ours\"}}}");
+        });
+        assertThat(push().trouble()).isEmpty();
+        assertThat(server.requests("runs/delete"))
+                .singleElement()
+                .satisfies(request -> assertThat(request.text()).contains("ours"));
     }
 }

@@ -298,7 +298,8 @@ class UnattendedJobsTest {
             submit(output);
             assertThat(finish(output)).isEqualTo("done");
         }
-        eventually(() -> assertThat(runs()).map(run -> run.get("status")).isSubsetOf("FINISHED", "KILLED"));
+        eventually(() -> assertThat(runs())
+                .allSatisfy(run -> assertThat(run.get("status")).isIn("FINISHED", "KILLED")));
     }
 
     private void tell(Output output, String command) {
