@@ -139,6 +139,11 @@ def sam_sizes(runs: Runs) -> Iterator[str]:
     )
 
 
+def sam_quality(runs: Runs) -> Iterator[str]:
+    runs.download(SAM)
+    return printed(sys.executable, "tools/benchmarks/sam_quality.py", runs.data, runs.out / "sam-quality")
+
+
 def review_speed(runs: Runs) -> Iterator[str]:
     runs.download(SAM)
     # The launcher must not build while the benchmark waits for it.
@@ -172,6 +177,7 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     "long-video": partial(script, "long_video", "--frames 400 -- --set features.model=motion"),
     "idle-footage": partial(script, "idle_footage", "--size 428x240"),
     "sam-sizes": sam_sizes,
+    "sam-quality": sam_quality,
     "review-speed": review_speed,
     "overlays": partial(images, "overlays", "draw"),
     "report-page": partial(images, "screenshots", "report"),

@@ -51,21 +51,39 @@ def detection_seconds(videos: list[pathlib.Path], frames: int) -> float:
     return seconds / frames / len(videos)
 
 
+def load_tracker() -> tuple[Sam2VideoProcessor, Sam2VideoModel]:
+    return Sam2VideoProcessor.from_pretrained(SAM), Sam2VideoModel.from_pretrained(SAM)
+
+
 @torch.inference_mode()
+def follow(
+    tracker: tuple[Sam2VideoProcessor, Sam2VideoModel], images: list[np.ndarray], first: np.ndarray
+) -> list[np.ndarray]:
+    """The label image of each frame, from that of the first. A pixel goes to the object that is surest of it."""
+    processor, model = tracker
+    objects = [int(number) for number in np.unique(first) if 0 < number < 255]
+    numbers = np.array(objects)
+    video = [Image.fromarray(image) for image in images]
+    session = processor.init_video_session(video=video, inference_device="cpu", dtype=torch.float32)
+    processor.add_inputs_to_inference_session(
+        inference_session=session, frame_idx=0, obj_ids=objects, input_masks=[first == one for one in objects]
+    )
+    labels = []
+    for output in model.propagate_in_video_iterator(session, start_frame_idx=0):
+        masks = processor.post_process_masks([output.pred_masks], original_sizes=[list(first.shape)], binarize=False)
+        logits = masks[0][:, 0].numpy()
+        labels.append(np.where(logits.max(0) > 0, numbers[logits.argmax(0)], 0))
+    return labels
+
+
 def tracking_seconds(clips: pathlib.Path, clip: str, frames: int) -> float:
     """SAM gets the true masks of the first frame, and follows them."""
-    processor, model = Sam2VideoProcessor.from_pretrained(SAM), Sam2VideoModel.from_pretrained(SAM)
+    tracker = load_tracker()
     truth = np.array(Image.open(clips / "Annotations" / clip / "00000.png"))
-    objects = [int(number) for number in np.unique(truth) if 0 < number < 255]
     capture = cv2.VideoCapture(str(clips / "Videos" / f"{clip}.mp4"))
-    images = [Image.fromarray(cv2.cvtColor(capture.read()[1], cv2.COLOR_BGR2RGB)) for _ in range(frames)]
+    images = [cv2.cvtColor(capture.read()[1], cv2.COLOR_BGR2RGB) for _ in range(frames)]
     start = time.process_time()
-    session = processor.init_video_session(video=images, inference_device="cpu", dtype=torch.float32)
-    processor.add_inputs_to_inference_session(
-        inference_session=session, frame_idx=0, obj_ids=objects, input_masks=[truth == one for one in objects]
-    )
-    for output in model.propagate_in_video_iterator(session, start_frame_idx=0):
-        processor.post_process_masks([output.pred_masks], original_sizes=[list(truth.shape)])
+    follow(tracker, images, truth)
     return (time.process_time() - start) / frames
 
 

@@ -18,6 +18,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs the checks that suit the way a video was labelled. It reads the tracks once, and keeps only a few numbers for each frame.
@@ -28,7 +29,7 @@ import java.util.Optional;
 public record DoubtFinder(
         Host host, VideoInfo video, PipelineConfig config, List<String> advice, StepProgress progress) {
     /** To be raised when a check or its words change. */
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
 
     private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 
@@ -41,7 +42,8 @@ public record DoubtFinder(
         String key = StepKey.of("doubts", VERSION)
                 .input(video.view().digest())
                 .input(tracks)
-                .input(Json.text(List.of(method, advice, seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
+                .input(Json.text(
+                        List.of(method, advice, inUse(), seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
                 .input(ObjectCount.identity(config.fixed().count(), video.view()))
                 .hex();
         return List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, () -> compute(tracks, method)));
@@ -74,7 +76,7 @@ public record DoubtFinder(
             }
         }
         Doubt[] doubts = findings.stream()
-                .map(finding -> finding.toDoubt(view, method.advice(finding.cause())))
+                .map(finding -> finding.toDoubt(view, method.advice(finding.cause(), inUse())))
                 .sorted(Doubts.MOST_SEVERE_FIRST)
                 .toArray(Doubt[]::new);
         if (doubts.length > 0) {
@@ -86,11 +88,15 @@ public record DoubtFinder(
     private Doubt advised(Doubt doubt, boolean smallObjects) {
         List<String> sentences = new ArrayList<>(List.of(doubt.advice()));
         sentences.addAll(advice);
-        if (smallObjects) {
+        if (smallObjects && !inUse().contains(Remedy.REGION)) {
             sentences.add(FOR_SMALL_OBJECTS);
         }
         return new Doubt(
                 doubt.cause(), doubt.frames(), doubt.severity(), doubt.message(), String.join(". ", sentences));
+    }
+
+    private Set<Remedy> inUse() {
+        return Remedy.inUse(video, config);
     }
 
     private boolean seeksAllThatMoves() {

@@ -3,6 +3,9 @@ package io.flowcut.activities.doubts;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** How the objects of a video were found, as far as that decides what is doubtful and what may help. */
 enum Method {
@@ -33,42 +36,43 @@ enum Method {
         return this == DETECTOR || this == MODEL;
     }
 
-    String advice(Cause cause) {
+    String advice(Cause cause, Set<Remedy> inUse) {
+        Function<Stream<Remedy>, String> untried = all -> Remedy.inWords(all.filter(one -> !inUse.contains(one)));
         return switch (cause) {
-            case NO_TRACKS, UNEXPLAINED_CHANGE -> "If objects are missing, try " + forMissingObjects();
+            case NO_TRACKS, UNEXPLAINED_CHANGE -> "If objects are missing, try " + untried.apply(forMissingObjects());
             case FEWER_THAN_COUNT ->
-                "Check --count, which holds for each region. If it is right, try " + forMissingObjects();
-            case SHORT_TRACKS -> "If objects get several tracks, try " + forFragments();
+                "Check --count, which holds for each region. If it is right, try " + untried.apply(forMissingObjects());
+            case SHORT_TRACKS -> "If objects get several tracks, try " + untried.apply(forFragments());
             case MOTIONLESS_TRACKS ->
-                "If these are no objects, try --set instances.movingOnly=true, or --ignore their areas";
-            case LOW_SCORES, UNSTEADY_MASKS -> "If the masks are wrong, try " + forPoorMasks();
+                "If these are no objects, try " + untried.apply(Stream.of(Remedy.MOVING_ONLY, Remedy.IGNORE));
+            case LOW_SCORES, UNSTEADY_MASKS -> "If the masks are wrong, try " + untried.apply(forPoorMasks());
         };
     }
 
-    private String forMissingObjects() {
+    private Stream<Remedy> forMissingObjects() {
         return switch (this) {
-            case MOTION -> "--set fixed.camera=always, --region around them, or --prompts";
-            case SUBTRACTION -> "--region around them, or --prompts";
-            case DETECTOR -> "a lower detector.minScore, or --set detector.tiles=2";
-            case MODEL -> "a lower prediction.minScore, or training on more frames of such footage";
+            case MOTION -> Stream.of(Remedy.FIXED_CAMERA, Remedy.REGION, Remedy.PROMPTS);
+            case SUBTRACTION -> Stream.of(Remedy.REGION, Remedy.PROMPTS);
+            case DETECTOR -> Stream.of(Remedy.MORE_DETECTIONS, Remedy.TILES);
+            case MODEL -> Stream.of(Remedy.MORE_PREDICTIONS, Remedy.TRAINING);
         };
     }
 
-    private String forFragments() {
+    private Stream<Remedy> forFragments() {
         return switch (this) {
-            case MOTION -> "--detector, --preset best, or a higher matching.relinkGap";
-            case SUBTRACTION -> "--count, or --learn-from";
-            case DETECTOR -> "--count, or a higher detector.rate";
-            case MODEL -> "--count, or a higher prediction.rate";
+            case MOTION -> Stream.of(Remedy.DETECTOR, Remedy.SAM, Remedy.LONGER_GAP);
+            case SUBTRACTION -> Stream.of(Remedy.COUNT, Remedy.LEARNING);
+            case DETECTOR -> Stream.of(Remedy.COUNT, Remedy.DETECTOR_RATE);
+            case MODEL -> Stream.of(Remedy.COUNT, Remedy.PREDICTION_RATE);
         };
     }
 
-    private String forPoorMasks() {
+    private Stream<Remedy> forPoorMasks() {
         return switch (this) {
-            case MOTION -> "--preset best, --detector, or --prompts";
-            case SUBTRACTION -> "--region around the arena, --count, or --learn-from";
-            case DETECTOR -> "a higher detector.minScore, or another detector";
-            case MODEL -> "training on more frames of such footage";
+            case MOTION -> Stream.of(Remedy.SAM, Remedy.DETECTOR, Remedy.PROMPTS);
+            case SUBTRACTION -> Stream.of(Remedy.ARENA, Remedy.COUNT, Remedy.LEARNING);
+            case DETECTOR -> Stream.of(Remedy.FEWER_DETECTIONS, Remedy.OTHER_DETECTOR);
+            case MODEL -> Stream.of(Remedy.TRAINING);
         };
     }
 }

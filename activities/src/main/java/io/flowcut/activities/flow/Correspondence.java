@@ -9,11 +9,6 @@ public record Correspondence(FlowField flow, float[] trust) {
     /** Share of the squares of both vectors by which the square of the error may grow (Sundaram, Brox and Keutzer, ECCV 2010). */
     private static final double ERROR_SHARE = 0.01;
 
-    /** From a frame to itself. */
-    public static Correspondence staying() {
-        return new Correspondence(new FlowField(1, 1, new float[2]), new float[] {1});
-    }
-
     /**
      * A flow, trusted as far as it stays in the image and the opposite one leads back.
      *
@@ -54,17 +49,5 @@ public record Correspondence(FlowField flow, float[] trust) {
             }
         }
         return fetched;
-    }
-
-    /** This way, and from its end another one of the same size. */
-    public Correspondence then(Correspondence next) {
-        float[] vectors = fetch(next.flow.vectors(), 2);
-        float[] both = fetch(next.trust, 1);
-        for (int i = 0; i < both.length; i++) {
-            vectors[2 * i] += flow.vectors()[2 * i];
-            vectors[2 * i + 1] += flow.vectors()[2 * i + 1];
-            both[i] *= trust[i];
-        }
-        return new Correspondence(new FlowField(flow.width(), flow.height(), vectors), both);
     }
 }

@@ -15,7 +15,15 @@ import org.bytedeco.opencv.opencv_core.Mat;
 public final class ImageEncoder {
     private static final int QUALITY = 75;
 
+    private static final int FINE_QUALITY = 95;
+
     private ImageEncoder() {}
+
+    /** An image with so little loss that a network may work on it. */
+    public static byte[] fineJpeg(RgbImage image) {
+        Mat same = PlaneFilter.picture(image, image.width(), image.height());
+        return encode(".jpg", same, opencv_imgcodecs.IMWRITE_JPEG_QUALITY, FINE_QUALITY);
+    }
 
     /** An image at a smaller size, for people to look at. */
     public static byte[] jpeg(RgbImage picture, int width, int height) {

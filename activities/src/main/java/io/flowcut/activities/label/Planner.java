@@ -31,10 +31,11 @@ import java.util.stream.Stream;
  *
  * @param proposers the strongest first
  */
-public record Planner(PipelineConfig config, List<Proposer> proposers) {
+public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<SamStages> sam) {
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when a model is not there */
     public static Planner of(PipelineConfig config, Networks networks) {
-        return new Planner(config, Proposers.of(config, networks));
+        List<Proposer> proposers = Proposers.of(config, networks);
+        return new Planner(config, proposers, SamStages.of(config, proposers, networks));
     }
 
     public VideoPlan plan() {
@@ -52,7 +53,13 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
         List<String> matched = new ArrayList<>(flow);
         matched.add(Step.OBJECTS.label());
         matched.addAll(lastStages(/* finalMasks= */ true));
-        List<String> unfinished = lastStages(/* finalMasks= */ false);
+        List<String> unfinished = new ArrayList<>(lastStages(/* finalMasks= */ false));
+        if (sam.isPresent()) {
+            List<String> tracked = new ArrayList<>(matched);
+            sam.get().firstMasks().ifPresent(stage -> tracked.add(stage.name()));
+            stages.add(shared(Step.TRACKS, Scope.VIDEO, tracked));
+            unfinished.add(Step.TRACKS.label());
+        }
         if (!unfinished.isEmpty()) {
             stages.add(shared(Step.CRF, Scope.WINDOW, unfinished));
             matched.add(Step.CRF.label());
@@ -118,6 +125,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
     List<Stage> stages() {
         List<Stage> stages = new ArrayList<>();
         proposers.forEach(proposer -> stages.addAll(0, proposer.stages()));
+        sam.flatMap(SamStages::firstMasks).ifPresent(stages::add);
         return stages;
     }
 
@@ -162,6 +170,14 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
         return proposers.stream().map(Proposer::segmenter);
     }
 
+    /** The SAMs that are needed, by their names in the model cache. */
+    public Stream<String> sams() {
+        return Stream.concat(
+                        segmenters().flatMap(segmenter -> segmenter.sam().stream()),
+                        sam.stream().map(any -> config.outline().model()))
+                .distinct();
+    }
+
     /** The sections of the settings that a stage reads, as it gets them. */
     public List<Record> settings(VideoPlan.Stage planned) {
         Stream<Record> own = stages().stream()
@@ -176,7 +192,10 @@ public record Planner(PipelineConfig config, List<Proposer> proposers) {
         return switch (step) {
             case PROBE -> Stream.of(config.method().footage(config.footage()));
             case FLOW -> Stream.of(flow());
-            case CRF -> segmenters().flatMap(segmenter -> segmenter.settings().stream());
+            case CRF ->
+                Stream.<Record>concat(
+                        segmenters().flatMap(segmenter -> segmenter.settings().stream()),
+                        sam.stream().map(any -> config.outline()));
             case MATCHING ->
                 proposers.stream().map(proposer -> proposer.tracking().adapt(config.matching()));
             case CLASSES -> Stream.of(config.classes());

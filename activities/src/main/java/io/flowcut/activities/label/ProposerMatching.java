@@ -1,20 +1,23 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.segment.Segmenter;
+import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
-import io.flowcut.activities.track.CrossCheck;
 import io.flowcut.activities.track.SkippedFrames;
 import io.flowcut.activities.track.TrackCombination;
+import io.flowcut.activities.track.TrackSelection;
 import io.flowcut.activities.track.VideoMatching;
 import io.flowcut.activities.track.VideoMotion;
 import io.flowcut.activities.track.VideoTracks;
@@ -27,6 +30,7 @@ import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +59,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                 .combine(
                         video,
                         List.of(matched),
+                        List.of(),
                         shots,
                         keys.config().matching(),
                         "between key frames",
@@ -67,26 +72,64 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         progress);
     }
 
-    private MatchingResult inView() {
-        List<Proposer> all = work.proposers().stream()
+    /** The tracks from which SAM starts. They are those of the same settings without it. */
+    MatchingResult beforeSam() {
+        List<Proposer> refined = working().stream().filter(work::isRefined).toList();
+        List<Integer> shots = new Shots(host.store(), work.keys()).starts();
+        return together(
+                refined,
+                refined.stream().map(proposer -> match(proposer, shots)).toList(),
+                Optional.empty(),
+                shots);
+    }
+
+    private List<Proposer> working() {
+        return work.proposers().stream()
                 .filter(proposer -> !(proposer.role() instanceof Role.NeedsEvidence adding
                         && adding.idle().of(work.keys(), host, progress)))
                 .toList();
+    }
+
+    private MatchingResult inView() {
+        List<Proposer> all = working();
         Optional<Role.Revision> revision = all.get(0).role() instanceof Role.Revises revising
                 ? Optional.of(revising.revision().of(work.keys(), host, progress))
                 : Optional.empty();
         List<Proposer> proposers = revision.isPresent() ? all.subList(1, all.size()) : all;
-        RequestedMethod method = work.keys().config().method();
         List<Integer> shots = new Shots(host.store(), work.keys()).starts();
-        List<MatchingResult> parts =
-                proposers.stream().map(proposer -> match(proposer, shots)).toList();
-        if (all.size() == 1 && !all.get(0).tracking().prompts()) {
-            return named(parts.get(0), proposers, false);
+        List<MatchingResult> parts = new ArrayList<>();
+        proposers.stream()
+                .filter(proposer -> !work.isRefined(proposer))
+                .forEach(proposer -> parts.add(match(proposer, shots)));
+        if (work.planner().sam().isPresent()) {
+            // It refines the weakest proposers, so its tracks take the last place for all of them.
+            parts.add(new SamTracks(host, video, work, progress).join(beforeSam()));
         }
-        MatchingResult combined = new VideoMatching(host.store())
+        MatchingResult combined = together(proposers, parts, revision, shots);
+        Set<String> used = new HashSet<>();
+        if (!parts.contains(combined)) {
+            VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
+        }
+        return named(combined, all, used.contains(ClassNames.NONE));
+    }
+
+    /** @param parts the tracks of the proposers, in their order */
+    private MatchingResult together(
+            List<Proposer> proposers,
+            List<MatchingResult> parts,
+            Optional<Role.Revision> revision,
+            List<Integer> shots) {
+        if (parts.size() == 1
+                && revision.isEmpty()
+                && !proposers.get(0).tracking().prompts()) {
+            return parts.get(0);
+        }
+        RequestedMethod method = work.keys().config().method();
+        return new VideoMatching(host.store())
                 .combine(
                         video,
                         parts,
+                        List.of(),
                         shots,
                         method.config().matching(),
                         method.proposers() + " " + TrackCombination.VERSION
@@ -97,9 +140,6 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                                     .orElse(tracks);
                         },
                         progress);
-        Set<String> used = new HashSet<>();
-        VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
-        return named(combined, all, used.contains(ClassNames.NONE));
     }
 
     private MatchingResult match(Proposer proposer, List<Integer> shots) {
@@ -146,12 +186,38 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
             List<Track> weak = admitted(tracks, stronger);
             TrackCombination.Masks preferred = stronger.tracking().prompts()
                     ? TrackCombination.Masks.FIXED
-                    : method.samTracks() ? TrackCombination.Masks.WEAK : TrackCombination.Masks.STRONG;
+                    : method.samTracks() && !stronger.isRefinedBySam()
+                            ? TrackCombination.Masks.WEAK
+                            : TrackCombination.Masks.STRONG;
             tracks = stronger.role() instanceof Role.NeedsEvidence
-                    ? new CrossCheck(all.get(i), spill, alive).process(weak)
+                    ? new TrackSelection(all.get(i), spill, alive).process(weak, some -> objectness(some, alive))
                     : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
         return Lineage.carry(tracks, all);
+    }
+
+    /** The mean objectness under each track; 0 for one that is in no frame which has objectness. */
+    private double[] objectness(List<Track> tracks, Runnable alive) {
+        if (tracks.isEmpty()) {
+            return new double[0];
+        }
+        View view = View.of(video, host.store());
+        MasksByFrame<Track> masks = new MasksByFrame<>(tracks, Track::masks);
+        List<DoubleSummaryStatistics> values = Stream.generate(DoubleSummaryStatistics::new)
+                .limit(tracks.size())
+                .toList();
+        try (ChunkedRecords records = work.keys().records(host.store(), 0, work.keys()::tokens)) {
+            for (int frame = 0; frame < view.frames(); frame++) {
+                FrameTokens tokens = FrameTokens.decode(records.next());
+                if (tokens.objectness().length > 0) {
+                    masks.at(view.place(frame))
+                            .forEach(seen -> values.get(seen.index())
+                                    .accept(tokens.objectnessUnder(view.inView(seen.pixels()))));
+                }
+                alive.run();
+            }
+        }
+        return values.stream().mapToDouble(DoubleSummaryStatistics::getAverage).toArray();
     }
 
     private List<Track> admitted(List<Track> weak, Proposer stronger) {

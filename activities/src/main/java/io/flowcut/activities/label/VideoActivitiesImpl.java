@@ -10,7 +10,6 @@ import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
-import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
@@ -95,7 +94,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
             VideoWork work = VideoWork.of(search.video(), search.config(), networks);
             Function<FrameRange, Stream<StepKey>> needed = search.parts()
                     ? part -> work.results(Scope.PART, part)
-                    : search.refined() ? work::masks : work::ofFirstPass;
+                    : search.refined() ? window -> work.masks(window, store) : work::ofFirstPass;
             List<FrameRange> chunks = search.parts()
                     ? work.keys().parts()
                     : search.refined() ? work.keys().windows() : work.keys().chunks();
@@ -151,26 +150,25 @@ public final class VideoActivitiesImpl implements VideoActivities {
     }
 
     @Override
+    public StepStats findTracks(ChunkRequest video) {
+        return VideoSteps.call(video.video(), progress -> findTracks(video, progress));
+    }
+
+    StepStats findTracks(ChunkRequest video, StepProgress progress) {
+        VideoInfo searched = video.video().searchedBy(video.config());
+        VideoWork work = VideoWork.of(searched.view(), video.config(), networks).applicable(host, progress);
+        MatchingResult matched = new ProposerMatching(host, searched, work, progress).beforeSam();
+        new SamTracks(host, searched, work, progress).divide(matched);
+        return matched.stats().as(Step.TRACKS.label());
+    }
+
+    @Override
     public StepStats refineMasks(ChunkRequest chunk) {
         return VideoSteps.call(chunk.video(), progress -> refineMasks(chunk, progress));
     }
 
     StepStats refineMasks(ChunkRequest chunk, StepProgress progress) {
-        StepStats all = StepStats.timed(Step.CRF.label(), 0);
-        VideoWork work = VideoWork.of(chunk.video(), chunk.config(), networks);
-        VideoKeys keys = work.keys();
-        for (Proposer proposer : work.proposers()) {
-            Segmenter segmenter = proposer.segmenter();
-            StepStats own = segmenter.units(keys, chunk.frames()).stream()
-                    .map(unit -> segmenter
-                            .run(proposer.proposals(keys), unit, host, progress)
-                            .with(segmenter.models()))
-                    .reduce(StepStats.timed(all.step(), 0), StepStats::plus);
-            // Each frame counts once, however many proposers it has.
-            all = own.plus(StepStats.timed(all.step(), all.seconds()).with(all.models()));
-        }
-
-        return all;
+        return VideoWork.of(chunk.video(), chunk.config(), networks).makeMasks(chunk.frames(), host, progress);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.models.store.ShippedModel;
@@ -81,7 +82,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                         .filter(List::isEmpty)
                         .isEmpty())
                 .toList();
-        return new VideoWork(keys, new Planner(keys.config(), applying), flowModels);
+        return new VideoWork(keys, new Planner(keys.config(), applying, planner.sam()), flowModels);
     }
 
     /** Runs the stages of this name, unless their results are stored. */
@@ -110,10 +111,27 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
     }
 
     /** The final masks that begin in a window. */
-    Stream<StepKey> masks(FrameRange window) {
-        return proposers().stream()
-                .flatMap(proposer -> proposer.segmenter().units(keys, window).stream()
-                        .map(unit -> proposer.segmenter().key(proposer.proposals(keys), unit)));
+    Stream<StepKey> masks(FrameRange window, ArtifactStore store) {
+        return Stream.concat(
+                finalMasks().keys(keys, window), planner.sam().map(sam -> sam.resultKey(keys, window, store)).stream());
+    }
+
+    /** Makes those, unless they are stored. */
+    StepStats makeMasks(FrameRange window, Host host, StepProgress progress) {
+        StepStats own = finalMasks().make(keys, window, host, progress);
+        return planner.sam()
+                .map(sam -> ProposerMasks.beside(sam.refine(keys, window, host, progress), own))
+                .orElse(own);
+    }
+
+    private ProposerMasks finalMasks() {
+        return new ProposerMasks(
+                proposers().stream().filter(proposer -> !isRefined(proposer)).toList());
+    }
+
+    /** Whether SAM refines the tracks of a proposer. */
+    boolean isRefined(Proposer proposer) {
+        return planner.sam().isPresent() && proposer.isRefinedBySam();
     }
 
     /** All that the store has of a chunk for a proposer when the video is labelled; what there is of the whole video comes with the first. */
@@ -123,7 +141,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
         if (proposer.stages().stream().noneMatch(stage -> stage.scope() == Scope.PART)) {
             StepKey objects = proposer.key(keys, chunk);
             all.add(objects);
-            all.add(proposer.segmenter().keyOfChunk(proposer.proposals(keys), chunk));
+            all.add(proposer.segmenter().key(proposer.proposals(keys), chunk));
             proposer.stages().stream()
                     .flatMap(stage -> stage.results().of(keys, chunk).stream())
                     .filter(result -> !result.hex().equals(objects.hex()))
@@ -149,7 +167,9 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
             return flowModels.stream();
         }
         return name.equals(Step.CRF.label())
-                ? proposers().stream().flatMap(proposer -> proposer.segmenter().models().stream())
+                ? Stream.concat(
+                        planner.segmenters().flatMap(segmenter -> segmenter.models().stream()),
+                        planner.sam().map(sam -> sam.refiner().found().get().use()).stream())
                 : stages().stream()
                         .filter(stage -> stage.name().equals(name))
                         .flatMap(stage -> stage.models().stream());

@@ -157,7 +157,9 @@ public final class Benchmark {
             Function<Sam, float[]> follow = sam -> {
                 ImageEmbedding seen = sam.see(image);
                 Sam.Memory memory = sam.remember(seen, object);
-                return sam.follow(seen, memory, List.of(memory)).get(0).logits();
+                return sam.follow(seen, memory, List.of(memory), List.of())
+                        .get(0)
+                        .logits();
             };
             return new Work(1, false, () -> model.run("a frame", follow));
         });

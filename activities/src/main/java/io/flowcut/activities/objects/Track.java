@@ -57,6 +57,10 @@ public record Track(
         return new Track(number, score, masks, named);
     }
 
+    public Track with(List<TrackMask> others) {
+        return new Track(id, score, others, named, parent);
+    }
+
     public Track scored(double other) {
         return new Track(id, other, masks, named, parent);
     }

@@ -7,13 +7,11 @@ import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.FrameObjectsCodec;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.segment.crf.MaskRefiner;
-import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.CrfConfig;
@@ -46,14 +44,8 @@ public record CrfSegmenter(Grid grid, CrfConfig crf, OutlineConfig outline) impl
         FINE
     }
 
-    /** The CRF, and SAM after it where the settings name one. */
-    public static Segmenter of(PipelineConfig config, Grid grid, TrackingRules tracking, ModelRuntime runtime) {
-        CrfConfig settings = grid == Grid.FINE ? narrowed(config.crf()) : config.crf();
-        CrfSegmenter crf = new CrfSegmenter(grid, settings, config.outline());
-        String sam = config.outline().model();
-        return config.method().samTracks()
-                ? new SamTrackingSegmenter(crf, sam, KeyFrameSegmenter.lazily(runtime, sam), tracking, runtime)
-                : crf;
+    public static CrfSegmenter of(PipelineConfig config, Grid grid) {
+        return new CrfSegmenter(grid, grid == Grid.FINE ? narrowed(config.crf()) : config.crf(), config.outline());
     }
 
     /**

@@ -19,14 +19,9 @@ public enum FinalMasks implements Segmenter {
         return this == BY_CHUNK;
     }
 
-    @Override
-    public List<FrameRange> units(VideoKeys keys) {
-        return storesChunks() ? keys.chunks() : keys.parts();
-    }
-
     /** None is left to make. */
     @Override
-    public List<FrameRange> units(VideoKeys keys, FrameRange window) {
+    public List<FrameRange> units(VideoKeys keys, FrameRange frames) {
         return List.of();
     }
 

@@ -15,6 +15,7 @@ import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.BoxSegmenter;
 import io.flowcut.activities.segment.sam.BoxSegmenter.Boxed;
+import io.flowcut.activities.segment.sam.SamQuality;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.WorkingFrames;
@@ -37,10 +38,10 @@ import java.util.stream.Stream;
  * Gives the objects of key frames their embeddings. Masks stay as they are unless a CRF refines them, and boxes get theirs from SAM. They may overlap:
  * tracking decides.
  *
- * @param found the model that {@code sam} names
+ * @param found the model that {@code outline} names
  */
 public record KeyFrameSegmenter(
-        Optional<String> sam,
+        Optional<OutlineConfig> outline,
         Optional<Supplier<ModelFolder>> found,
         Optional<OutlineRefiner> refiner,
         ModelRuntime runtime)
@@ -80,12 +81,26 @@ public record KeyFrameSegmenter(
 
     public static KeyFrameSegmenter ofBoxes(OutlineConfig outline, ModelRuntime runtime) {
         String sam = outline.byNetwork() ? outline.model() : DEFAULT_SAM;
-        return new KeyFrameSegmenter(Optional.of(sam), Optional.of(lazily(runtime, sam)), Optional.empty(), runtime);
+        return new KeyFrameSegmenter(
+                Optional.of(new OutlineConfig(sam, outline.fullQuality())),
+                Optional.of(lazily(runtime, sam)),
+                Optional.empty(),
+                runtime);
+    }
+
+    @Override
+    public Optional<String> sam() {
+        return outline.map(OutlineConfig::model);
+    }
+
+    public SamQuality quality() {
+        return outline.map(SamQuality::of).orElse(SamQuality.FAST);
     }
 
     /** Tells apart the networks that give other masks; empty without SAM. */
     public String identity() {
-        return found.map(Supplier::get).map(ModelFolder::identity).orElse("");
+        return found.map(Supplier::get).map(ModelFolder::identity).orElse("")
+                + (quality() == SamQuality.FULL ? " in full" : "");
     }
 
     @Override
@@ -95,7 +110,7 @@ public record KeyFrameSegmenter(
 
     @Override
     public List<Record> settings() {
-        return Stream.<Record>concat(sam.map(OutlineConfig::new).stream(), refiner.map(OutlineRefiner::crf).stream())
+        return Stream.<Record>concat(outline.stream(), refiner.map(OutlineRefiner::crf).stream())
                 .toList();
     }
 
@@ -120,7 +135,8 @@ public record KeyFrameSegmenter(
                 Records.open(host.store(), proposals.objects().apply(chunk)),
                 // The image, a tile of it, and SAM's input and embedding.
                 6L * worked.width() * worked.height() + (32 << 20) + refining,
-                new Detections(keys.video(), tiles, sam.map(name -> new BoxSegmenter(runtime, name)), refiner));
+                new Detections(
+                        keys.video(), tiles, sam().map(name -> new BoxSegmenter(runtime, name, quality())), refiner));
         return host.runner().run(key(proposals, chunk), chunk, segmenting, host.store(), progress);
     }
 

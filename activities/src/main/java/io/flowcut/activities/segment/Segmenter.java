@@ -37,31 +37,24 @@ public interface Segmenter {
     /** The sections of the settings that it reads, as it gets them. */
     List<Record> settings();
 
-    /** Whether the masks of each chunk are stored together, or else those of each {@linkplain VideoKeys#windows window}. These are its units. */
+    /** Whether the masks of each chunk are stored together, or else those of each {@linkplain VideoKeys#parts part}. These are its units. */
     default boolean storesChunks() {
         return true;
     }
 
     default List<FrameRange> units(VideoKeys keys) {
-        return storesChunks() ? keys.chunks() : keys.windows();
+        return storesChunks() ? keys.chunks() : keys.parts();
     }
 
-    /** The units that begin in a window. */
-    default List<FrameRange> units(VideoKeys keys, FrameRange window) {
-        return storesChunks()
-                ? keys.chunksOf(window).stream()
-                        .filter(chunk -> chunk.first() >= window.first())
-                        .toList()
-                : List.of(window);
+    /** The units that begin among some frames, and whose masks it has to make. */
+    default List<FrameRange> units(VideoKeys keys, FrameRange frames) {
+        return keys.chunksOf(frames).stream()
+                .filter(chunk -> chunk.first() >= frames.first())
+                .toList();
     }
 
     /** The key of the masks of a unit. */
     StepKey key(Proposals proposals, FrameRange unit);
-
-    /** The key of what it stores for each chunk, where its units are not chunks. */
-    default StepKey keyOfChunk(Proposals proposals, FrameRange chunk) {
-        return key(proposals, chunk);
-    }
 
     /** Makes the masks of a unit, unless they are stored. */
     StepStats run(Proposals proposals, FrameRange unit, Host host, StepProgress progress);

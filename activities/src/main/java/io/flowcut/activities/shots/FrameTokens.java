@@ -3,10 +3,12 @@ package io.flowcut.activities.shots;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.DoubleSummaryStatistics;
 
 /**
  * What is kept of the image of a frame: its colours on a grid of tokens, and where the flow is to be believed.
@@ -50,6 +52,15 @@ public record FrameTokens(
         return new int[] {
             Math.round(row + flow.vectors()[cell + 1] / scaleY), Math.round(column + flow.vectors()[cell] / scaleX)
         };
+    }
+
+    /** The mean under a mask of any size, in a frame that has objectness. */
+    public double objectnessUnder(Rle mask) {
+        DoubleSummaryStatistics values = new DoubleSummaryStatistics();
+        mask.forEachPixel(pixel -> values.accept(objectness[
+                pixel / mask.width() * rows / mask.height() * columns
+                        + pixel % mask.width() * columns / mask.width()]));
+        return values.getAverage();
     }
 
     /** The record of a frame: a deflated byte for each number, less the one to its left. */

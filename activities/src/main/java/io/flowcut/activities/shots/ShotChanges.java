@@ -3,22 +3,26 @@ package io.flowcut.activities.shots;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Finds hard cuts. A frame begins a shot where the flow cannot explain it: the colours of its tokens differ from those that
+ * Finds where shots begin. A frame begins a shot where the flow cannot explain it: the colours of its tokens differ from those that
  * the flow leads from, by much and by far more than between the frames around. A flash is no cut: soon after it the image
- * is what it was before. Neither is a fade, whose frames differ little.
+ * is what it was before. The frames of a gradual transition differ little, so {@link Dissolves} finds those.
  */
 public final class ShotChanges {
     /** Mean difference of colours, in units of Lab, that a cut makes at least. */
     private static final double CUT = 9;
     /** How many times the difference between the frames around it a cut makes. */
     private static final double AGAINST_OTHERS = 2.5;
+    /** The share of a flash's change of the colours that may be left after it. */
+    private static final double AFTER_FLASH = 0.2;
+
     /** Frames to each side that are looked at. */
     private static final int REACH = 3;
 
@@ -27,7 +31,8 @@ public final class ShotChanges {
     /** From each of the last frames to the next one, at its number modulo the length. */
     private final double[] differences = new double[4 * REACH];
 
-    private final List<Integer> shots = new ArrayList<>(List.of(0));
+    private final NavigableSet<Integer> shots = new TreeSet<>(List.of(0));
+    private final Dissolves dissolves = new Dissolves();
     /** Frames that begin a shot as far as the images tell. */
     private final Deque<Integer> candidates = new ArrayDeque<>();
 
@@ -67,6 +72,7 @@ public final class ShotChanges {
             differences[(frames - 1) % differences.length] = difference(window.getLast(), tokens, last);
         }
         last = flow;
+        dissolves.add(tokens);
         frames++;
         window.addLast(tokens);
         if (window.size() > 2 * REACH) {
@@ -97,9 +103,14 @@ public final class ShotChanges {
         }
         FrameTokens[] around = window.toArray(FrameTokens[]::new);
         int middle = around.length - (frames - frame);
+        List<ColourQuantiles> colours = window.stream().map(ColourQuantiles::of).toList();
+        double changed = colours.get(middle - 1).distance(colours.get(middle));
         for (int before = Math.max(0, middle - REACH); before < middle; before++) {
             for (int after = middle; after < around.length; after++) {
-                if (difference(around[before], around[after], FlowPair.NONE) < CUT) {
+                // If the camera moves, only the colours come back after a flash, and not their places.
+                boolean sameColours =
+                        changed > CUT && colours.get(before).distance(colours.get(after)) < AFTER_FLASH * changed;
+                if (sameColours || difference(around[before], around[after], FlowPair.NONE) < CUT) {
                     return;
                 }
             }
@@ -113,7 +124,8 @@ public final class ShotChanges {
             look(frame);
         }
         confirm(frames);
-        return shots;
+        dissolves.addTo(shots);
+        return List.copyOf(shots);
     }
 
     /** The usual difference around one; other cuts nearby may be among them, and so the lower half counts. */

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param partial the indices of those that do not count as a step, since only some objects were looked for
  * @param maxGap the longest step from key frame to key frame that is filled
  */
-record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
+public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
     /** Share of a mask that must remain beside those in front of it. */
     private static final double LEAST_VISIBLE = 0.3;
 
@@ -49,7 +49,7 @@ record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
      * @param tracks whose frames are indices of key frames
      * @param motions is asked once for each frame of the shot, in order
      */
-    List<Track> process(List<Track> tracks, Supplier<Motion> motions, MaskSpill spill) {
+    public List<Track> process(List<Track> tracks, Supplier<Motion> motions, MaskSpill spill) {
         List<Filling> all = tracks.stream()
                 .map(track -> new Filling(track, spill.builder()))
                 .toList();

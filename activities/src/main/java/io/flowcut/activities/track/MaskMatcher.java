@@ -4,7 +4,6 @@ import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.Objects;
 
@@ -58,12 +57,6 @@ public record MaskMatcher(double minIou) {
         if (iou > minIou || first.area() == 0 || second.area() == 0) {
             return iou;
         }
-        BoxedMask one = BoxedMask.of(first);
-        BoxedMask other = BoxedMask.of(second);
-        Box from = one.box();
-        Box to = other.box();
-        double across = (to.left() + to.right() - from.left() - from.right()) / 2.0;
-        double down = (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0;
-        return one.moved(across, down).iou(other);
+        return BoxedMask.shapeIou(first, second);
     }
 }

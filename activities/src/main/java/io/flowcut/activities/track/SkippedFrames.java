@@ -8,7 +8,6 @@ import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.View;
 import java.util.BitSet;
 import java.util.List;
@@ -34,26 +33,13 @@ public record SkippedFrames(View keyFrames, View all) {
                 .map(all::at)
                 .toArray();
         List<Track> inKeyFrames =
-                tracks.stream().map(track -> inKeyFrames(track, spill)).toList();
+                tracks.stream().map(track -> keyFrames.inView(track, spill)).toList();
         Steps steps = new Steps(keys, motions, progress.tally("frames filled"));
         List<Track> filled = new MaskInterpolation(keys, new BitSet(), all.frames(), 1)
                 .process(inKeyFrames, steps, spill).stream()
                         .flatMap(track -> all.inWhole(track, 0, spill).stream())
                         .toList();
         return Lineage.carry(filled, List.of(tracks));
-    }
-
-    private Track inKeyFrames(Track track, MaskSpill spill) {
-        MaskSpill.Builder masks = spill.builder();
-        int last = -1;
-        for (TrackMask mask : track.masks()) {
-            int key = keyFrames.at(mask.frame());
-            if (key > last) {
-                masks.add(new TrackMask(key, keyFrames.inView(mask.mask()), mask.score()));
-                last = key;
-            }
-        }
-        return new Track(track.id(), track.score(), masks.build(), track.named());
     }
 
     /** The motion of each frame in turn. A skipped frame has the flow of the key frames on both sides of it. */

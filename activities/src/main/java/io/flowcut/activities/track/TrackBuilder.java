@@ -252,7 +252,7 @@ public final class TrackBuilder {
     }
 
     /** Numbers tracks from the best one on. */
-    static List<Track> ranked(List<Track> tracks) {
+    public static List<Track> ranked(List<Track> tracks) {
         List<Track> bestFirst = new ArrayList<>(tracks);
         bestFirst.sort(Comparator.comparingDouble(Track::score).reversed());
         for (int i = 0; i < bestFirst.size(); i++) {

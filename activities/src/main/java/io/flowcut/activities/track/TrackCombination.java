@@ -34,11 +34,11 @@ import java.util.stream.Stream;
  * No pixel is in two tracks, unless it was among the strong ones.
  */
 public final class TrackCombination {
-    /** To be raised whenever the same tracks give others, here or in {@link CrossCheck}. */
-    public static final int VERSION = 3;
+    /** To be raised whenever the same tracks give others, here or in {@link TrackSelection}. */
+    public static final int VERSION = 5;
 
     /** Score from which most tracks are right; see the benchmarks. */
-    static final double SURE = 0.5;
+    private static final double SURE = 0.5;
 
     /** How far a pixel may be from the strong mask that gets it, in units of the root of the area that is divided. */
     private static final double REACH = 0.25;

@@ -103,12 +103,14 @@ public record VideoMatching(ArtifactStore store) {
     /**
      * Makes one set of tracks of what proposers found, or finds what an earlier run made of the same ones.
      *
+     * @param read what else the combination reads, which is kept with its result
      * @param identity tells apart whatever combines them differently
      * @param combination gets the tracks of each proposer
      */
     public MatchingResult combine(
             VideoInfo video,
             List<MatchingResult> parts,
+            List<ArtifactRef> read,
             List<Integer> shots,
             MatchingConfig config,
             String identity,
@@ -121,11 +123,16 @@ public record VideoMatching(ArtifactStore store) {
         for (MatchingResult part : parts) {
             key = key.input(part.tracks()).input(part.chunks());
         }
+        if (!read.isEmpty()) {
+            Sha256 digests = new Sha256();
+            read.forEach(artifact -> digests.text(artifact.sha256()));
+            key = key.input(digests.hex());
+        }
         MatchingResult all = stored(video, key.hex(), () -> {
             try (MaskSpill spill = MaskSpill.beside(store, progress);
                     JsonLines segments = new JsonLines(store)) {
                 List<List<Track>> proposed = new ArrayList<>();
-                List<ArtifactRef> kept = new ArrayList<>();
+                List<ArtifactRef> kept = new ArrayList<>(read);
                 for (MatchingResult part : parts) {
                     proposed.add(VideoTracks.read(store, part.tracks(), spill));
                     kept.addAll(List.of(part.chunks(), part.tracks(), part.segments()));

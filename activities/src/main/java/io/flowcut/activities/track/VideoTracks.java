@@ -44,7 +44,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         return of(video.info(), read(store, video.tracks(), spill));
     }
 
-    static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
+    public static List<Track> read(ArtifactStore store, ArtifactRef stored, MaskSpill spill) {
         List<Track> tracks = new ArrayList<>();
         try (JsonLines.Reader<Track> reader = open(store, stored, spill)) {
             reader.forEachRemaining(tracks::add);

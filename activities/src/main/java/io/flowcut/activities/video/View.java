@@ -263,4 +263,18 @@ public final class View {
                         ? mask
                         : Rle.encode(mask.decode().cut(region)));
     }
+
+    /** A track of the whole video as one of the view. */
+    public Track inView(Track track, MaskSpill spill) {
+        MaskSpill.Builder masks = spill.builder();
+        int last = -1;
+        for (TrackMask mask : track.masks()) {
+            int frame = at(mask.frame());
+            if (frame > last) {
+                masks.add(new TrackMask(frame, inView(mask.mask()), mask.score()));
+                last = frame;
+            }
+        }
+        return new Track(track.id(), track.score(), masks.build(), track.named());
+    }
 }

@@ -6,8 +6,10 @@ import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.function.ToDoubleBiFunction;
 import org.junit.jupiter.api.Test;
 
 class ShotChangesTest {
@@ -66,5 +68,45 @@ class ShotChangesTest {
     void aFlashAndAFadeAreNoCuts() {
         assertThat(shots(20, 21, 20, 20, 90, 20, 21, 20, 20)).containsExactly(0);
         assertThat(shots(20, 25, 30, 35, 40, 45, 50, 55, 60)).containsExactly(0);
+    }
+
+    /** A view of a random scene, whose lightness lies around a mean. */
+    private static double scene(int mean, int pan, int token) {
+        return mean
+                + new SplittableRandom(1000L * mean + 100_000L * (token / 24) + token % 24 + pan).nextDouble(-15, 15);
+    }
+
+    private static List<Integer> shotsOf(ToDoubleBiFunction<Integer, Integer> lightness) {
+        ShotChanges changes = new ShotChanges();
+        for (int t = 0; t < 60; t++) {
+            float[] colours = new float[24 * 24 * FrameTokens.CHANNELS];
+            for (int i = 0; i < 24 * 24; i++) {
+                colours[FrameTokens.CHANNELS * i] = (float) lightness.applyAsDouble(t, i);
+            }
+            changes.add(FlowPair.NONE, new FrameTokens(24, 24, colours, new float[0], new float[0], new float[0]));
+        }
+        return changes.finish();
+    }
+
+    @Test
+    void aDissolveAndAFadeThroughBlackEachBeginOneShotInTheirMiddle() {
+        for (double half : new double[] {3, 6, 15}) {
+            assertThat(shotsOf((t, i) -> {
+                        double share = Math.max(0, Math.min(1, 0.5 + (t - 30) / half / 2));
+                        return (1 - share) * scene(40, 0, i) + share * scene(60, 0, i);
+                    }))
+                    .containsExactly(0, 30);
+            assertThat(shotsOf((t, i) -> Math.min(1, Math.abs(t - 30) / half) * scene(t < 30 ? 40 : 60, 0, i)))
+                    .hasSize(2)
+                    .last()
+                    .isIn(29, 30, 31);
+        }
+    }
+
+    @Test
+    void aLightThatDimsAndAFlashDuringAPanBeginNoShot() {
+        assertThat(shotsOf((t, i) -> Math.min(1, 0.3 + Math.abs(t - 30) / 20.0) * scene(50, 0, i)))
+                .containsExactly(0);
+        assertThat(shotsOf((t, i) -> scene(40, t, i) + (t / 2 == 15 ? 40 : 0))).containsExactly(0);
     }
 }

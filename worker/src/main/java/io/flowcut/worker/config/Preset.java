@@ -25,7 +25,7 @@ public enum Preset {
     PAPER_EXPERIMENT,
     /** The same stages with the networks that ship with FlowCut, for a CPU. */
     PAPER_CPU,
-    /** The default method, with instances that SAM 2.1 proposes and tracks. */
+    /** The default method, whose tracks SAM 2.1 then refines. */
     BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));
 
     /** Released names. They did not say that these are the paper's method, which on a CPU is slower than the default even at its lightest. */

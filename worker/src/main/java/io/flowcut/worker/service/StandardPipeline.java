@@ -160,11 +160,7 @@ public class StandardPipeline implements Pipeline {
                             ? "detector: " + name + " on " + runtime.describe(trained.check(name))
                             : describe(runtime, name, ModelCard.Kind.DETECTOR));
         }
-        Planner.of(run, networks)
-                .segmenters()
-                .flatMap(segmenter -> segmenter.sam().stream())
-                .distinct()
-                .forEach(sam -> log(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
+        Planner.of(run, networks).sams().forEach(sam -> log(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
         if (run.prediction().named()) {
             String engine = networks.trained().check(run.prediction().model());
             log("prediction: " + run.prediction().model() + " on " + runtime.describe(engine));

@@ -68,6 +68,9 @@ class PlanCommandTest extends CommandTest {
                         "flow, on the queue flowcut-cpu",
                         "tokens, on the queue flowcut-cpu",
                         "objects, on the queue flowcut-cpu",
+                        "background, on the queue flowcut-cpu",
+                        "masks, on the queue flowcut-cpu",
+                        "tracks, on the queue flowcut-cpu",
                         "crf, on the queue flowcut-gpu",
                         "matching, on the queue flowcut-cpu");
         assertThat(out.toString().lines())

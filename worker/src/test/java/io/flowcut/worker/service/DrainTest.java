@@ -97,6 +97,11 @@ class DrainTest {
         }
 
         @Override
+        public StepStats findTracks(ChunkRequest video) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public StepStats refineMasks(ChunkRequest chunk) {
             throw new UnsupportedOperationException();
         }

@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /** What produces the final masks of the objects that were found. */
@@ -12,7 +13,12 @@ public record OutlineConfig(
                         + " human annotation; or SAM 2.1, which was trained on human annotation, given by its"
                         + " name in the model cache, such as sam2.1-hiera-tiny",
                 form = Settings.Form.MODEL)
-        String model)
+        String model,
+
+        @Setting(
+                "whether SAM works as published: at 1,024 pixels, in every frame and with its whole memory; meant for a GPU")
+        @Added
+        boolean fullQuality)
         implements Strict {
     /** Masks follow the colours alone. */
     public static final String CRF = "crf";
@@ -21,6 +27,10 @@ public record OutlineConfig(
 
     /** Frames through which a network follows objects at a time; memory grows with them, and what a lost host costs. */
     private static final int LONGEST_STRETCH = 128;
+
+    public OutlineConfig(String model) {
+        this(model, /* fullQuality= */ false);
+    }
 
     /** How a video is cut for its outlines: into its chunks, or for a network into stretches of equal length. */
     public ChunkConfig stretches(ChunkConfig chunk, int videoFrames) {

@@ -68,19 +68,19 @@ public record PipelineConfig(
                     "features.model=no-davis: classes by examples or clusters need a shipped network; give their names instead");
         }
         boolean byModel = prediction.named() || detector.named() || prompts.learn();
-        if (fixed.always() && (byModel || features.byNetwork() || outline.byNetwork())) {
+        if (fixed.always() && (byModel || features.byNetwork())) {
             throw FlowCutException.config(
-                    "fixed.camera=always: cannot be combined with a detector, a trained model, SAM or a network for features");
+                    "fixed.camera=always: cannot be combined with a detector, a trained model or a network for features");
         }
         if (fixed.count() > 0
                 && ((prompts.given() && !prompts.learn()) || (detector.named() && detector.withMotion()))) {
             throw FlowCutException.config(
                     "fixed.count: cannot be combined with --prompts or detector.withMotion, which add tracks");
         }
-        if (fixed.count() > 0 && !byModel && (fixed.never() || features.byNetwork() || outline.byNetwork())) {
+        if (fixed.count() > 0 && !byModel && (fixed.never() || features.byNetwork())) {
             throw FlowCutException.config(
                     "fixed.count: without a detector or a trained model, individuals are found by background"
-                            + " subtraction, which cannot be combined with fixed.camera=never, SAM or a network for features");
+                            + " subtraction, which cannot be combined with fixed.camera=never or a network for features");
         }
         if (detector.named() && (prediction.named() || features.byNetwork())) {
             throw FlowCutException.config("detector.model: a detector cannot be combined with "

@@ -24,6 +24,8 @@ public record RequestedMethod(PipelineConfig config) {
         OBJECTS,
         /** Carries the user's labels into the frames that have none. */
         PROMPTS,
+        /** Makes the tracks from which SAM starts. */
+        TRACKS,
         /** Makes the final masks, by a CRF and on request by SAM. */
         CRF,
         MATCHING,
@@ -100,22 +102,21 @@ public record RequestedMethod(PipelineConfig config) {
         return has(Proposer.MOTION) && config.features().model().equals(FeaturesConfig.FLOWCUT);
     }
 
-    /** Whether the shipped instance network adds to motion. A detector and SAM find neighbours themselves. */
+    /** Whether the shipped instance network adds to motion. A detector finds neighbours itself. */
     public boolean usesInstanceNetwork() {
-        return usesObjectness() && !config.instances().coarseOnly() && !has(Proposer.DETECTOR) && !samTracks();
+        return usesObjectness() && !config.instances().coarseOnly() && !has(Proposer.DETECTOR);
     }
 
-    /** Whether objects are found in the key frames of a video alone. Prompts belong to given frames, and SAM chooses frames itself. */
+    /** Whether objects are found in the key frames of a video alone. Prompts belong to given frames. */
     public boolean needsOnlyKeyFrames() {
-        return proposers().equals(List.of(Proposer.MOTION)) && !samTracks();
+        return proposers().equals(List.of(Proposer.MOTION))
+                && !(samTracks() && config.outline().fullQuality());
     }
 
     /** Whether background subtraction takes the shots that it suits from the default method. An ablation is about the latter alone. */
     public boolean choosesForEachShot() {
-        boolean withoutNetworks = !config.features().allowsShippedNetworks()
-                && has(Proposer.MOTION)
-                && !has(Proposer.DETECTOR)
-                && !samTracks();
+        boolean withoutNetworks =
+                !config.features().allowsShippedNetworks() && has(Proposer.MOTION) && !has(Proposer.DETECTOR);
         return config.fixed().automatic()
                 && (usesInstanceNetwork() || withoutNetworks)
                 && config.instances().without().equals(InstancesConfig.DEFAULT.without());
@@ -137,7 +138,7 @@ public record RequestedMethod(PipelineConfig config) {
         return config.classes().enabled() && (unnamed || !keepsClasses());
     }
 
-    /** Whether SAM follows objects through windows of frames. Detections get their masks frame by frame. */
+    /** Whether SAM refines the tracks of FlowCut's own methods, in windows of frames. Detections get their masks frame by frame. */
     public boolean samTracks() {
         return config.outline().byNetwork() && hasOwnMethod();
     }
@@ -153,7 +154,7 @@ public record RequestedMethod(PipelineConfig config) {
      */
     public String queue(Step step) {
         boolean gpu = switch (step) {
-            case PROBE, OBJECTS, MATCHING, CLASSES -> false;
+            case PROBE, OBJECTS, TRACKS, MATCHING, CLASSES -> false;
             case FLOW, TOKENS -> config.flow().byNetwork() || has(Proposer.CUTS);
             case FEATURES, NCUT, PREDICT, DETECT, PROMPTS -> true;
             case CRF -> config.outline().byNetwork() || has(Proposer.DETECTOR) || followsPrompts();

@@ -159,6 +159,13 @@ public interface VideoActivities {
      */
     ObjectsFound findObjects(ChunkRequest video);
 
+    /**
+     * Stores the tracks from which SAM starts, window by window.
+     *
+     * @param video all frames, repeats too
+     */
+    StepStats findTracks(ChunkRequest video);
+
     /** Brings token masks to the size of the frame. */
     StepStats refineMasks(ChunkRequest chunk);
 

@@ -6,6 +6,7 @@ import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.video.VideoActivities.Planned;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * State that VideoWorkflow carries over continue-as-new.
@@ -44,6 +45,11 @@ public record VideoCheckpoint(
 
     VideoCheckpoint with(Planned made) {
         return new VideoCheckpoint(info, nextChunk, stats, startedMillis, shots, Optional.of(made), inParts);
+    }
+
+    VideoCheckpoint after(StepStats step) {
+        List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
+        return new VideoCheckpoint(info, nextChunk, all, startedMillis, shots, planned, inParts);
     }
 
     VideoCheckpoint afterParts() {

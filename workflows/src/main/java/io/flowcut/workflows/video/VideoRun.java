@@ -61,7 +61,7 @@ class VideoRun {
             state = findObjects(processChunks(state));
             shown = Optional.of(state.plan());
         }
-        VideoResult video = match(makeMasks(state.inParts() ? processParts(state) : state));
+        VideoResult video = match(makeMasks(findTracks(state.inParts() ? processParts(state) : state)));
         return name(video, state).labelledBy(currentPlan());
     }
 
@@ -126,6 +126,17 @@ class VideoRun {
         List<Stage> stages = state.plan().stages(Scope.PART);
         ChunkPass.Work onHost = (part, done) -> new HostRun(part, workflow, done).process(stages);
         return pass(state, Scope.PART, state.config().chunk()::parts, onHost).afterParts();
+    }
+
+    private VideoCheckpoint findTracks(VideoCheckpoint state) {
+        boolean samHasBegun = state.nextChunk() > 0;
+        if (state.plan().stage(Step.TRACKS).isEmpty() || samHasBegun) {
+            return state;
+        }
+        workflow.awaitRunning();
+        return state.after(HostRun.onCpu(state.config())
+                .to("Make the tracks from which SAM starts")
+                .findTracks(ChunkRequest.all(state.info(), state.config())));
     }
 
     private VideoCheckpoint makeMasks(VideoCheckpoint state) {

@@ -277,6 +277,9 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
         partStages.forEach(
                 name -> stages.add(new Stage(name, Scope.PART, TaskQueues.CPU, List.of("objects"), List.of("fake"))));
         if (!config.fixed().forced()) {
+            if (asked.samTracks()) {
+                add.accept(Step.TRACKS, Scope.VIDEO);
+            }
             add.accept(Step.CRF, Scope.WINDOW);
         }
         add.accept(Step.MATCHING, Scope.VIDEO);
@@ -345,6 +348,12 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     @Override
     public StepStats runStage(DeclaredStage stage, ChunkRequest frames) {
         return chunkStep(stage.name(), frames);
+    }
+
+    @Override
+    public StepStats findTracks(ChunkRequest video) {
+        begin("tracks", video.video().source().videoId(), 0);
+        return new StepStats("tracks", video.video().frames(), 0, 0.25);
     }
 
     @Override

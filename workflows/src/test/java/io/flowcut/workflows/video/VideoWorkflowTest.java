@@ -784,6 +784,10 @@ class VideoWorkflowTest {
 
         assertThat(steps.calls("crf")).containsExactly("crf v 0", "crf v 0", "crf v 75");
         assertThat(steps.calls())
+                .extracting(call -> call.step())
+                .containsSubsequence("tracks", "crf")
+                .containsOnlyOnce("tracks");
+        assertThat(steps.calls())
                 .filteredOn(call -> call.step().equals("crf"))
                 .allMatch(call -> call.taskQueue().equals(TaskQueues.GPU));
         assertThat(result.stats()).contains(new StepStats("crf", 150, 0, 1.0));

@@ -31,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * SAM 2.1 (Ravi et al., SAM 2: Segment Anything in Images and Videos, 2024): draws the outline of what points or a box mean,
@@ -44,6 +45,14 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
             (folder, placement) -> load(placement.newManager(), folder.modelFile(), Pass::fastest),
             SamTrial::run,
             2);
+
+    /** The height and width of the images that all sizes were trained on. */
+    public static final int TRAINED_SIDE = 1024;
+
+    /** The recent images whose masks it can remember, and those whose pointers it can. */
+    public static final int REMEMBERED_MASKS = 6;
+
+    public static final int MOST_RECENT = 15;
 
     /** Channels of the first stage of the sizes tiny and small. */
     private static final int SMALL_WIDTH = 96;
@@ -104,7 +113,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
      * half of that, and the wider ones lose their lead.
      */
     public int side() {
-        return size("vision_config/backbone_config/hidden_size") > SMALL_WIDTH ? 1024 : 512;
+        return size("vision_config/backbone_config/hidden_size") > SMALL_WIDTH ? TRAINED_SIDE : 512;
     }
 
     /**
@@ -187,10 +196,12 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
      * Where an object may be in an image.
      *
      * @param shown of the image that says which object is meant
-     * @param recent of up to six images that it was followed through, the nearest first
+     * @param recent of the images that it was followed through, the nearest first
+     * @param earlier the pointers of the images before these
      */
-    public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent) {
-        return compute(pass -> draw(pass, withMemory(pass, seen.in(pass), shown, recent), List.of(Prompt.NONE), false));
+    public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent, List<float[]> earlier) {
+        return compute(pass ->
+                draw(pass, withMemory(pass, seen.in(pass), shown, recent, earlier), List.of(Prompt.NONE), false));
     }
 
     private Features withoutMemory(Pass pass, ImageEmbedding seen) {
@@ -198,22 +209,25 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         return image.withCoarse(image.coarse().add(pass.exact(noMemory).squeeze(0)));
     }
 
-    private Features withMemory(Pass pass, Features image, Memory shown, List<Memory> recent) {
+    private Features withMemory(Pass pass, Features image, Memory shown, List<Memory> recent, List<float[]> earlier) {
         NDList values = new NDList();
         NDList marks = new NDList();
         NDArray where = SineEncoding.places(pass, image.side(), remembered);
-        for (int age = 0; age <= recent.size(); age++) {
-            Memory memory = age == 0 ? shown : recent.get(age - 1);
-            // The tokens of all images stand before all pointers.
-            values.add(age, pass.constant(memory.tokens()));
-            marks.add(age, where.add(pass.exact(ages).get(age - 1).squeeze(0)));
+        List<Memory> images = Stream.concat(Stream.of(shown), recent.stream()).toList();
+        for (int age = 0; age < images.size(); age++) {
+            values.add(pass.constant(images.get(age).tokens()));
+            marks.add(where.add(pass.exact(ages).get(age - 1).squeeze(0)));
+        }
+        List<float[]> objects = Stream.concat(images.stream().map(Memory::pointer), earlier.stream())
+                .toList();
+        for (int age = 0; age < objects.size(); age++) {
             NDArray when = pointerAges.apply(pass, SineEncoding.time(pass, age / (double) oldestPointer, width));
-            values.add(pass.constant(memory.pointer(), width / remembered, remembered));
+            values.add(pass.constant(objects.get(age), width / remembered, remembered));
             marks.add(when.broadcast(width / remembered, remembered));
         }
         NDArray all = NDArrays.concat(values);
         NDArray keys = all.add(NDArrays.concat(marks));
-        return image.withCoarse(attention.process(pass, image, keys, all, 1 + recent.size()));
+        return image.withCoarse(attention.process(pass, image, keys, all, images.size()));
     }
 
     /** The proposals of each prompt in turn. The prompts have the same number of points. */

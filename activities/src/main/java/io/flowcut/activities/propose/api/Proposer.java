@@ -69,6 +69,11 @@ public interface Proposer {
         return new Role.Leads();
     }
 
+    /** Whether SAM refines its tracks on request. A detector and a person say themselves what each object is. */
+    default boolean isRefinedBySam() {
+        return true;
+    }
+
     /** The classes that its objects may have. */
     default Classes classes(ArtifactStore store) {
         return Classes.NONE;

@@ -103,13 +103,14 @@ final class CrowdFinder {
     private CrowdCount count() {
         List<List<FrameObject>> sample = new ArrayList<>();
         for (int frame :
-                sample(COUNTING_STEP, 1).map(candidates::nearestWithObjectness).toArray()) {
+                sample(COUNTING_STEP, 2).map(candidates::nearestWithObjectness).toArray()) {
             FrameCandidates here = candidates.at(frame, moverGap);
             Targets targets = targets(List.of()).add(here.coarse(), NEW_IN_CROWD);
             sample.add(look(here, targets, new Budget(SAMPLE_PATCHES, SAMPLE_PATCHES))
                     .whole());
         }
-        return new CrowdCount(sample.stream().map(this::count).toList());
+        return new CrowdCount(sample.stream().map(this::count).toList(), (int)
+                sample(COUNTING_STEP, 1).count());
     }
 
     private CrowdCount.Frame count(List<FrameObject> instances) {

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
-    private static final int VERSION = 11;
+    private static final int VERSION = 12;
 
     /** @param other makes the proposer whose objects it adds to */
     public static Factory beside(Factory other) {

@@ -57,7 +57,7 @@ public record CutProposer(
             return Optional.empty();
         }
         ModelRuntime runtime = networks.runtime();
-        Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.TOKENS, TRACKING, runtime);
+        Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.TOKENS);
         try (NetworkFeatures features = new NetworkFeatures(config.features(), runtime)) {
             List<ModelUse> models = features.model().stream().toList();
             // Where flow was estimated to one side, nobody can tell what moves from what cannot be followed.

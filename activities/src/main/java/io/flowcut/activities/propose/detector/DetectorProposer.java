@@ -67,6 +67,11 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     @Override
+    public boolean isRefinedBySam() {
+        return false;
+    }
+
+    @Override
     public TrackingRules tracking() {
         return TrackingRules.KEY_FRAMES.counting(config.fixed().count());
     }

@@ -1,11 +1,13 @@
 package io.flowcut.activities.propose.foreground;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.foreground.MotionEvidence.Evidence;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.workflows.config.InstancesConfig;
 import io.flowcut.workflows.config.InstancesConfig.Part;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +26,12 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
      * all over is taken for one.
      */
     private static final double LEAST_BORDER = 0.4;
+    /**
+     * The same as a multiple of the lower quartile of all values, which the background has. Where the flow cannot follow a fast object, there is too little
+     * evidence for two classes, and Otsu's threshold would divide the background.
+     */
+    private static final double ABOVE_BACKGROUND = 2;
+
     /** Trust in a token without evidence, for what does not move now may belong to an object all the same; 1 with full evidence. */
     private static final float WITHOUT_EVIDENCE = 0.3f;
     /** Trust in objectness, in the few frames that were asked, and how sure that is at most. */
@@ -50,7 +58,8 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
             return Optional.empty();
         }
         float[][] values = combined(moving, tokens, config);
-        double border = Math.max(PlaneFilter.border(values), LEAST_BORDER * meanOfMoving(values, moving));
+        double border = Math.max(PlaneFilter.border(values), leastBorder(values, moving));
+
         passed.run();
         return Optional.of(new TokenScores(tokens, evidence, values, border));
     }
@@ -72,6 +81,14 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
             }
         }
         return config.uses(Part.GRAPH) ? new ShotGraph(tokens).spread(scores, trust) : scores;
+    }
+
+    private static double leastBorder(float[][] values, float[][] moving) {
+        float[] all = Floats.concat(values);
+        Arrays.sort(all);
+        double background = all[all.length / 4];
+        double object = meanOfMoving(values, moving);
+        return Math.max(LEAST_BORDER * object, Math.min(ABOVE_BACKGROUND * background, (background + object) / 2));
     }
 
     /** The mean value of tokens that move, the surest most. */

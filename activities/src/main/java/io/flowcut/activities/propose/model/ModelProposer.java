@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Proposes the instances that a model finds which FlowCut trained: in key frames, or else in all frames, for the CRF and SAM. */
+/** Proposes the instances that a model finds which FlowCut trained: in key frames, or else in all frames, for the CRF. */
 public final class ModelProposer implements Proposer {
     /** Key frames a second, unless the settings name a rate. */
     private static final double RATE = 8;
@@ -53,14 +53,12 @@ public final class ModelProposer implements Proposer {
         config = all.prediction();
         model = networks.trained().find(config.model());
         summary = model.summary();
-        inKeyFrames = summary.seesSingleFrames()
-                && (summary.finalMasks() || config.rate() > 0)
-                && !all.method().samTracks();
+        inKeyFrames = summary.seesSingleFrames() && (summary.finalMasks() || config.rate() > 0);
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
         if (findsIndividuals()) {
             segmenter = FinalMasks.BY_CHUNK;
         } else if (!inKeyFrames) {
-            segmenter = CrfSegmenter.of(all, grid, TrackingRules.EVERY_FRAME, networks.runtime());
+            segmenter = CrfSegmenter.of(all, grid);
         } else if (summary.ofScene()) {
             segmenter = KeyFrameSegmenter.ofMasks(networks.runtime());
         } else {

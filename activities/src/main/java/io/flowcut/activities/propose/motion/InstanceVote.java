@@ -30,6 +30,11 @@ final class InstanceVote {
     /** The speed of a large cluster, and how long its points last, are known well enough to count more. */
     private static final Weights GROWN = new Weights(-1.5, 1.2, 3, true);
 
+    /** Rigidity grows with the logarithm of the frames, so a shorter shot than this would fall into pieces. It gets back a part of what it lacks. */
+    private static final int LONG_ENOUGH = 24;
+
+    private static final double SHORTNESS = 1;
+
     /** Its size is the sum of the frames of its points, and its agreement the mean IoU with the most similar cluster of each run. */
     record Instance(List<Trajectory> points, double size, double agreement) {}
 
@@ -45,7 +50,10 @@ final class InstanceVote {
                 (one, other, edge) -> one.size + other.size > FRAGMENT ? -1 : affinity.of(one, other, edge, GROWING));
         List<Ballot> ballots = vote(graph, affinity);
         graph.merge((one, other, edge) -> together(one, other) - 0.5);
-        graph.merge((one, other, edge) -> affinity.of(one, other, edge, GROWN));
+        int frames = points.stream().mapToInt(Trajectory::end).max().orElse(LONG_ENOUGH);
+        double bias = GROWN.bias() + SHORTNESS * Math.max(0, Math.log((double) LONG_ENOUGH / frames));
+        Weights grown = new Weights(bias, GROWN.speed(), GROWN.unfollowed(), GROWN.successive());
+        graph.merge((one, other, edge) -> affinity.of(one, other, edge, grown));
         return graph.clusters().stream()
                 .map(cluster -> new Instance(cluster.points, cluster.size, agreement(cluster, ballots)))
                 .toList();

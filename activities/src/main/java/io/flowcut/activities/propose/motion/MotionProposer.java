@@ -29,13 +29,13 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
-    private static final int VERSION = 25;
+    private static final int VERSION = 27;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.method().has(RequestedMethod.Proposer.MOTION)) {
             return Optional.empty();
         }
-        Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.FINE, TRACKING, networks.runtime());
+        Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.FINE);
         return Optional.of(new MotionProposer(config, networks.fusion(), crf));
     }
 

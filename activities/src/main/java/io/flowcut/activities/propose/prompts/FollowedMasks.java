@@ -5,6 +5,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
@@ -12,6 +13,7 @@ import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.propose.prompts.Schedule.Leg;
 import io.flowcut.activities.segment.sam.PromptFollower;
 import io.flowcut.activities.segment.sam.PromptFollower.Seed;
+import io.flowcut.activities.segment.sam.SamQuality;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.video.Box;
@@ -44,7 +46,7 @@ final class FollowedMasks {
     /** Pixels that images are reduced to. */
     private static final double MOST_PIXELS = 1024 * 576;
 
-    private static final long BYTES = 220L << 20;
+    private static final long BYTES = 380L << 20;
 
     /** Only a mask that a person gave has the score 1. */
     private static final double BEST_SCORE = 0.99;
@@ -78,12 +80,17 @@ final class FollowedMasks {
         this.proposer = proposer;
         this.key = key;
         VideoInfo worked = schedule.prompts.worked;
-        FrameSize size = new FrameSize(worked.width(), worked.height()).withinPixels(MOST_PIXELS);
+        boolean full = proposer.segmenter().quality() == SamQuality.FULL;
+        // SAM stretches a frame to a square anyway.
+        FrameSize size = full
+                ? new FrameSize(Math.min(worked.width(), Sam.TRAINED_SIDE), Math.min(worked.height(), Sam.TRAINED_SIDE))
+                : new FrameSize(worked.width(), worked.height()).withinPixels(MOST_PIXELS);
+        int steps = full ? PART * PromptFollower.STEPS : PART;
         width = size.width();
         height = size.height();
         int[] keys = schedule.keyFrames.stream().toArray();
-        for (int i = 0; i < Math.max(1, keys.length - 1); i += PART) {
-            parts.add(new FrameRange(keys[i], keys[Math.min(i + PART, keys.length - 1)] + 1));
+        for (int i = 0; i < Math.max(1, keys.length - 1); i += steps) {
+            parts.add(new FrameRange(keys[i], keys[Math.min(i + steps, keys.length - 1)] + 1));
         }
     }
 
@@ -95,7 +102,9 @@ final class FollowedMasks {
                 FrameRange part = parts.get(forward ? i : parts.size() - 1 - i);
                 List<Leg> legs = schedule.legs.stream()
                         .filter(leg -> leg.method() == Schedule.Method.FOLLOW && leg.isForward() == forward)
-                        .filter(leg -> hasWork(leg, part) && missed(leg, part) < PromptFollower.PATIENCE)
+                        .filter(leg -> hasWork(leg, part)
+                                && missed(leg, part)
+                                        < proposer.segmenter().quality().patience())
                         .toList();
                 if (!legs.isEmpty()) {
                     Stored own = new Stored(
@@ -167,7 +176,8 @@ final class FollowedMasks {
                     .forEachOrdered(frame -> images.put(frame, read.apply(frame)));
             IntFunction<RgbImage> all = frame -> images.containsKey(frame) ? images.get(frame) : read.apply(frame);
             String sam = proposer.segmenter().sam().orElseThrow();
-            try (PromptFollower follower = new PromptFollower(proposer.runtime(), sam, all, width, height, alive)) {
+            try (PromptFollower follower = new PromptFollower(
+                    proposer.runtime(), sam, proposer.segmenter().quality(), all, width, height, alive)) {
                 for (int i = 0; i < keys.size(); i++) {
                     int frame = keys.get(i);
                     if (i > 0) {

@@ -111,6 +111,11 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
     }
 
     @Override
+    public boolean isRefinedBySam() {
+        return false;
+    }
+
+    @Override
     public TrackingRules tracking() {
         return TrackingRules.PROMPTS;
     }
@@ -240,7 +245,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
                 .map(prompt -> prompt.object().mask().box())
                 .map(box -> new BoxSegmenter.Boxed(box, box))
                 .toList();
-        try (BoxSegmenter boxed = new BoxSegmenter(runtime, model);
+        try (BoxSegmenter boxed = new BoxSegmenter(runtime, model, sam.quality());
                 ClickTracker clicked = new ClickTracker(runtime, model, any -> image, image.width(), image.height())) {
             Iterator<Rle> ofBoxes = boxed.ofObjects(image, boxes).iterator();
             Rle[] masks = new Rle[open.size()];

@@ -43,7 +43,7 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
         implements Proposer {
 
     /** To be raised whenever the same prompts and frames give other objects. */
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.method().has(RequestedMethod.Proposer.PROMPTS)) {
@@ -93,6 +93,11 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     }
 
     @Override
+    public boolean isRefinedBySam() {
+        return false;
+    }
+
+    @Override
     public TrackingRules tracking() {
         return TrackingRules.PROMPTS;
     }
@@ -127,6 +132,9 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
             StepProgress planned = progress.tally("frames with prompts read");
             Schedule schedule = new Schedule(
                     prompts, VideoIndex.seconds(video, store), shots, video.frames(), () -> planned.finished(0));
+            if (config.outline().fullQuality()) {
+                schedule.keyFrames.set(0, video.frames());
+            }
             FollowedMasks followed =
                     new FollowedMasks(schedule, video, host, this, key(video).input(shots.toString()));
             double seconds = followed.process(progress);

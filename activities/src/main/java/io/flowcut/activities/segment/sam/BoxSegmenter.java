@@ -33,10 +33,12 @@ public final class BoxSegmenter implements AutoCloseable {
     private static final int LARGEST_BATCH = 32;
 
     private final Model<Sam> model;
+    private final SamQuality quality;
     private final Supplier<BatchSize> batch;
 
     /** @param name of the model in the cache, or its folder */
-    public BoxSegmenter(ModelRuntime runtime, String name) {
+    public BoxSegmenter(ModelRuntime runtime, String name, SamQuality quality) {
+        this.quality = quality;
         model = SamSegmenter.open(runtime, name);
         batch = Suppliers.memoize(() -> model.network().gpuBatch("boxes", BYTES_PER_BOX, LARGEST_BATCH))::get;
     }
@@ -82,7 +84,7 @@ public final class BoxSegmenter implements AutoCloseable {
     }
 
     private List<Logits> logits(RgbImage image, List<Boxed> boxes, UnaryOperator<Box> views) {
-        int side = model.run("loading", Sam::sceneSide);
+        int side = model.run("loading", quality::sceneSide);
         Logits[] all = new Logits[boxes.size()];
         Map<Box, List<Integer>> byView = IntStream.range(0, boxes.size())
                 .boxed()
@@ -120,7 +122,7 @@ public final class BoxSegmenter implements AutoCloseable {
         Box box = logits.box();
         BinaryMask inside = BinaryMask.where(box.width(), box.height(), has);
         Specks.remove(inside);
-        Specks.forPinholes(inside, pixel -> inside.pixels()[pixel] = 1);
+        Specks.fillPinholes(inside);
         return new BoxedMask(box, inside).inFrame(image.width(), image.height());
     }
 

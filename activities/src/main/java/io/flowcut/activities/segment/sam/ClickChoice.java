@@ -40,7 +40,7 @@ final class ClickChoice {
 
     ClickChoice(Segmenter segmenter, int width, int height) {
         this.segmenter = segmenter;
-        crops = new Crops(width, height);
+        crops = new Crops(width, height, segmenter.quality());
         whole = new Box(0, 0, width, height);
     }
 

@@ -60,7 +60,8 @@ public final class ClickTracker implements AutoCloseable {
         this.width = width;
         this.height = height;
         model = SamSegmenter.open(runtime, name);
-        choice = new ClickChoice(new SamSegmenter(model, Sam::side, frames, KEPT_BYTES, () -> {}), width, height);
+        choice = new ClickChoice(
+                new SamSegmenter(model, SamQuality.FAST, Sam::side, frames, KEPT_BYTES, () -> {}), width, height);
     }
 
     /**

@@ -3,7 +3,11 @@ package io.flowcut.activities.segment.sam;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Chooses the crops of a shot. To see one takes SAM longest, so objects near each other share theirs. Thread-safe. */
 final class Crops {
@@ -18,15 +22,23 @@ final class Crops {
     /** How many times the area of an object's own crop another one may have. */
     private static final double WIDEST = 8;
 
+    /** The same at full quality, where SAM sees five times the pixels. */
+    private static final double WIDEST_IN_FULL = 5 * WIDEST;
+
+    private final SamQuality quality;
     private final Box whole;
     private final List<Crop> chosen = new ArrayList<>();
 
-    Crops(int width, int height) {
+    Crops(int width, int height, SamQuality quality) {
+        this.quality = quality;
         whole = new Box(0, 0, width, height);
     }
 
     /** A crop of an object. */
     synchronized Crop of(int frame, Box object) {
+        if (quality == SamQuality.FULL && isClose(whole, object)) {
+            return new Crop(frame, whole);
+        }
         Box least = around(object, LEAST_MARGIN);
         for (Crop crop : chosen) {
             if (crop.frame() == frame && crop.box().with(least).equals(crop.box()) && isClose(crop.box(), object)) {
@@ -59,6 +71,40 @@ final class Crops {
         }
     }
 
+    /** The crop of each of many objects in a frame. Where these would be too many, more objects share one, and are enlarged less. */
+    List<Crop> ofAll(int frame, List<Box> objects, int most) {
+        List<Box> own = objects.stream().map(object -> around(object, MARGIN)).toList();
+        for (double widest = quality == SamQuality.FULL ? WIDEST_IN_FULL : WIDEST; ; widest *= 2) {
+            List<Box> shared = grouped(own, widest);
+            if (shared.stream().distinct().count() <= most) {
+                return shared.stream().map(box -> new Crop(frame, box)).toList();
+            }
+        }
+    }
+
+    /** For each box that of its group. The smallest box that is left begins a group, and takes in the nearest others. */
+    private static List<Box> grouped(List<Box> boxes, double widest) {
+        Map<Box, Box> groups = new HashMap<>();
+        List<Box> left = new ArrayList<>(boxes);
+        while (!left.isEmpty()) {
+            Box smallest = Collections.min(left, Comparator.comparingLong(Box::area));
+            left.sort(Comparator.comparingLong(box -> box.with(smallest).area()));
+            Box common = smallest;
+            List<Box> members = new ArrayList<>();
+            for (Box box : left) {
+                if (common.with(box).area() <= widest * smallest.area()) {
+                    common = common.with(box);
+                    members.add(box);
+                }
+            }
+            for (Box member : members) {
+                groups.put(member, common);
+            }
+            left.removeAll(members);
+        }
+        return boxes.stream().map(groups::get).toList();
+    }
+
     Crop whole(int frame) {
         return of(frame, whole);
     }
@@ -74,7 +120,9 @@ final class Crops {
     }
 
     private boolean isClose(Box crop, Box object) {
-        return crop.area() <= WIDEST * around(object, MARGIN).area();
+        return crop.area()
+                <= (quality == SamQuality.FULL ? WIDEST_IN_FULL : WIDEST)
+                        * around(object, MARGIN).area();
     }
 
     /** At the border of the frame it is moved, not cut. */

@@ -21,6 +21,9 @@ final class ObjectFollower {
     private SamMask recent;
     private int missed;
 
+    /** The masks that SAM remembers beside the seed, the nearest first. */
+    private List<SamMask> memory = List.of();
+
     /** @param seed says which object is meant */
     ObjectFollower(Segmenter segmenter, Crops crops, SamMask seed) {
         this.segmenter = segmenter;
@@ -38,6 +41,7 @@ final class ObjectFollower {
     ObjectFollower from(SamMask last, int missedSince) {
         ObjectFollower follower = new ObjectFollower(segmenter, crops, seed);
         follower.recent = last;
+        follower.memory = List.of(last);
         follower.missed = missedSince;
         return follower;
     }
@@ -64,12 +68,12 @@ final class ObjectFollower {
                 .reduce(Box::with)
                 .map(box -> crops.of(frame, box))
                 .orElseGet(() -> crops.whole(frame));
-        SamMask first = in(crop, List.of(recent));
+        SamMask first = in(crop, memory);
         if (first.isSeen() && crops.showsWell(crop, first.mask().box())) {
             return first;
         }
         Crop better = first.isSeen() ? crops.of(frame, first.mask().box()) : crops.whole(frame);
-        SamMask second = better.equals(crop) ? first : in(better, List.of(recent));
+        SamMask second = better.equals(crop) ? first : in(better, memory);
         return second.isSeen() ? second : first;
     }
 
@@ -82,10 +86,19 @@ final class ObjectFollower {
         return crops.mask(crop, segmenter.follow(crop, seed, near));
     }
 
-    /** @param found empty where it was not seen */
+    /**
+     * A doubtful or occluded mask says where to look next, but does not enter the memory, from where it would lead SAM to the occluder (Jiang and others,
+     * 2025, SAM2MOT).
+     *
+     * @param found empty where it was not seen
+     */
     void take(Optional<SamMask> found) {
         missed = found.isPresent() ? 0 : missed + 1;
         recent = found.orElse(recent);
+        found.filter(SamMask::isReliable)
+                .ifPresent(mask -> memory = Stream.concat(Stream.of(mask), memory.stream())
+                        .limit(segmenter.quality().memories())
+                        .toList());
     }
 
     /** Its mask where it was seen last. */

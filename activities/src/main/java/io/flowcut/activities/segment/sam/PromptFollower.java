@@ -20,8 +20,6 @@ import java.util.function.IntFunction;
 
 /** Follows several objects of a video from their prompts, as a review follows one from its clicks. Objects near each other share SAM's encoder. Not thread-safe. */
 public final class PromptFollower implements AutoCloseable {
-    /** Key frames in a row without an object, after which it is not looked for any more. */
-    public static final int PATIENCE = ObjectFollower.PATIENCE;
 
     /** The most steps from one key frame to the next. */
     public static final int STEPS = 4;
@@ -38,6 +36,7 @@ public final class PromptFollower implements AutoCloseable {
     private static final long KEPT_BYTES = 80L << 20;
 
     private final Model<Sam> model;
+    private final SamQuality quality;
 
     private final ClickChoice clicks;
     private final Map<Integer, Followed> objects = new TreeMap<>();
@@ -49,7 +48,7 @@ public final class PromptFollower implements AutoCloseable {
      */
     private record Followed(ObjectFollower follower, FrameRange range, Rle shape, int steps) {
         Followed atNextKeyFrame() {
-            double alike = follower.expected().isEmpty() ? 1 : shapeIou(shape, follower.recent());
+            double alike = follower.expected().isEmpty() ? 1 : BoxedMask.shapeIou(shape, follower.recent());
             return new Followed(follower, range, follower.recent(), alike < FAST ? STEPS : alike < CHANGING ? 2 : 1);
         }
     }
@@ -70,9 +69,17 @@ public final class PromptFollower implements AutoCloseable {
      * @param alive run before each question; may throw to end the work
      */
     public PromptFollower(
-            ModelRuntime runtime, String name, IntFunction<RgbImage> frames, int width, int height, Runnable alive) {
+            ModelRuntime runtime,
+            String name,
+            SamQuality quality,
+            IntFunction<RgbImage> frames,
+            int width,
+            int height,
+            Runnable alive) {
+        this.quality = quality;
         model = SamSegmenter.open(runtime, name);
-        clicks = new ClickChoice(new SamSegmenter(model, Sam::fastSide, frames, KEPT_BYTES, alive), width, height);
+        clicks = new ClickChoice(
+                new SamSegmenter(model, quality, quality::cropSide, frames, KEPT_BYTES, alive), width, height);
     }
 
     /** Prepares the crops for objects of one frame. */
@@ -107,7 +114,7 @@ public final class PromptFollower implements AutoCloseable {
      * @return by frame, the objects that are seen in it, by their numbers
      */
     public Map<Integer, Map<Integer, FrameObject>> advance(int from, int to) {
-        objects.values().removeIf(object -> object.follower.isLostFor(PATIENCE));
+        objects.values().removeIf(object -> object.follower.isLostFor(quality.patience()));
         NavigableMap<Integer, Map<Integer, ObjectFollower>> due = new TreeMap<>();
         objects.forEach((number, object) -> {
             for (int step = 1; step <= object.steps; step++) {
@@ -146,15 +153,6 @@ public final class PromptFollower implements AutoCloseable {
             }
         }
         return seen;
-    }
-
-    /** With the centres of their boxes on each other. */
-    private static double shapeIou(Rle one, Rle other) {
-        Box from = one.box();
-        Box to = other.box();
-        double across = (to.left() + to.right() - from.left() - from.right()) / 2.0;
-        double down = (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0;
-        return BoxedMask.of(one).moved(across, down).iou(BoxedMask.of(other));
     }
 
     private static FrameObject object(SamMask mask) {

@@ -1,12 +1,11 @@
 package io.flowcut.activities.segment.sam;
 
-import com.google.common.collect.Maps;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,9 +15,10 @@ import java.util.function.ToDoubleFunction;
  * The prompt for an object: a track of FlowCut's own, or what the objects that SAM follows have left of it.
  *
  * @param masks by frame, none empty
- * @param track the masks of the whole track
+ * @param whole the masks with what other objects have of them
+ * @param track at the size of the video
  */
-record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMask> track) {
+record PromptTrack(NavigableMap<Integer, TrackMask> masks, Track track, Map<Integer, TrackMask> whole) {
     /** Share of a mask that has to be left for it to be more than a rim. */
     private static final double LEAST_LEFT = 0.08;
 
@@ -26,36 +26,39 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
     private static final double RIM = 0.035;
 
     /** A track in some of its frames. */
-    static PromptTrack of(Track track, Set<Integer> frames) {
-        Map<Integer, TrackMask> all = new HashMap<>();
-        track.masks().forEach(mask -> all.put(mask.frame(), mask));
-        return new PromptTrack(new TreeMap<>(Maps.filterKeys(all, frames::contains)), all);
+    static PromptTrack of(Track track, Set<Integer> frames, Shot shot) {
+        NavigableMap<Integer, TrackMask> masks = new TreeMap<>();
+        track.masks().stream()
+                .filter(mask -> frames.contains(mask.frame()))
+                .map(mask -> mask.with(shot.reduced(mask.mask())))
+                .filter(mask -> mask.mask().area() > 0)
+                .forEach(mask -> masks.put(mask.frame(), mask));
+        return new PromptTrack(masks, track, masks);
     }
 
     /** What an object leaves, without the rim around that object. */
     PromptTrack without(TrackedObject object) {
         NavigableMap<Integer, TrackMask> left = new TreeMap<>();
         masks.forEach((frame, mask) -> {
-            long whole = whole(frame).orElseThrow().area();
+            long area = wholeArea(frame);
             Rle rest = object.at(frame)
                     .filter(predicted -> Rle.intersection(predicted.mask(), mask.mask()) > 0)
                     .map(predicted ->
-                            Specks.opened(mask.mask().without(predicted.mask()), RIM * Math.sqrt((double) whole)))
+                            Specks.opened(mask.mask().without(predicted.mask()), RIM * Math.sqrt((double) area)))
                     .orElse(mask.mask());
-            if (rest.area() >= LEAST_LEFT * whole) {
+            if (rest.area() >= LEAST_LEFT * area) {
                 left.put(frame, new TrackMask(frame, rest, mask.score()));
             }
         });
-        return new PromptTrack(left, track);
+        return new PromptTrack(left, track, whole);
     }
 
     Optional<Rle> at(int frame) {
         return Optional.ofNullable(masks.get(frame)).map(TrackMask::mask);
     }
 
-    /** The track's mask, with what other objects have of it. */
-    Optional<Rle> whole(int frame) {
-        return Optional.ofNullable(track.get(frame)).map(TrackMask::mask);
+    private long wholeArea(int frame) {
+        return Objects.requireNonNull(whole.get(frame)).mask().area();
     }
 
     /** How much of the track is left, in whole masks. */
@@ -65,11 +68,11 @@ record PromptTrack(NavigableMap<Integer, TrackMask> masks, Map<Integer, TrackMas
 
     /** Ranks prompts as scores rank tracks. */
     double weight() {
-        ToDoubleFunction<TrackMask> weight = mask -> mask.score() * Math.sqrt(share(mask));
+        ToDoubleFunction<TrackMask> weight = mask -> Math.sqrt(track.score() * share(mask));
         return masks.values().stream().mapToDouble(weight).sum() / Math.sqrt(Math.max(1, masks.size()));
     }
 
     private double share(TrackMask mask) {
-        return mask.mask().area() / (double) whole(mask.frame()).orElseThrow().area();
+        return mask.mask().area() / (double) wholeArea(mask.frame());
     }
 }

@@ -3,6 +3,7 @@ package io.flowcut.activities.segment.sam;
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 
@@ -13,38 +14,39 @@ import io.flowcut.workflows.video.Box;
  * @param mask at the size of the frame
  */
 record SamMask(Crop crop, Proposal proposal, Rle mask) {
-    /** Logits count up to this: one sure answer is not to outweigh all others. */
+    /** A logit that leaves no doubt. */
     static final float SUREST = 8;
 
-    /** How surely each place of the frame belongs to the object. Not thread-safe. */
-    interface Logits {
-        float at(float x, float y);
+    /** The predicted IoU, and the logit of the object's presence, that a reliable mask has at least. */
+    private static final double RELIABLE = 0.5;
 
-        /** The pixels of a box that are on the object, in a frame of this size. */
-        default BinaryMask positive(int width, int height, Box box) {
-            return BinaryMask.where(width, height, box, pixel -> at(pixel % width, Math.floorDiv(pixel, width)) > 0);
-        }
-    }
+    private static final double VISIBLE = 1;
 
     /** Width and height are those of the frame. */
     static SamMask of(Crop crop, Proposal proposal, int width, int height) {
-        BinaryMask inside = logits(crop.box(), proposal).positive(width, height, crop.box());
-        Specks.remove(inside);
-        return new SamMask(crop, proposal, Rle.encode(inside));
-    }
-
-    static Logits logits(Box crop, Proposal proposal) {
+        if (proposal.presence() <= 0) {
+            return new SamMask(crop, proposal, Rle.empty(width, height));
+        }
+        Box box = crop.box();
         int side = proposal.side();
         BilinearSampler place = new BilinearSampler(side, side);
-        return (x, y) -> {
-            float across = (x + 0.5f - crop.left()) / crop.width();
-            float down = (y + 0.5f - crop.top()) / crop.height();
-            if (proposal.presence() <= 0 || across < 0 || across > 1 || down < 0 || down > 1) {
-                return -SUREST;
-            }
+        BinaryMask inside = BinaryMask.where(box.width(), box.height(), pixel -> {
+            float across = (pixel % box.width() + 0.5f) / box.width();
+            float down = (Math.floorDiv(pixel, box.width()) + 0.5f) / box.height();
             place.moveTo(across * side - 0.5f, down * side - 0.5f);
-            return Math.max(-SUREST, Math.min(SUREST, place.value(proposal.logits(), 1, 0)));
-        };
+            return place.value(proposal.logits(), 1, 0) > 0;
+        });
+        Specks.remove(inside);
+        return new SamMask(crop, proposal, new BoxedMask(box, inside).inFrame(width, height));
+    }
+
+    /** Whether SAM is sure that the object is visible, and of its outline. */
+    boolean isReliable() {
+        return isSeen() && proposal.score() >= RELIABLE && proposal.presence() >= VISIBLE;
+    }
+
+    SamMask unseen() {
+        return new SamMask(crop, proposal, Rle.empty(mask.width(), mask.height()));
     }
 
     int frame() {

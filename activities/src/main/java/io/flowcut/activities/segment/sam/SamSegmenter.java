@@ -1,7 +1,10 @@
 package io.flowcut.activities.segment.sam;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.ExecutionError;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.Tensor;
@@ -17,6 +20,8 @@ import io.flowcut.activities.models.store.ModelCard;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -26,9 +31,10 @@ final class SamSegmenter implements Segmenter {
     private static final long BYTES_PER_PIXEL = 16;
 
     /** Bounds SAM's memories of masks, which take a byte a pixel each. A crowded shot would otherwise fill the heap with them. */
-    private static final long MEMORIES_BYTES = 50L << 20;
+    static final long MEMORIES_BYTES = 100L << 20;
 
     private final Model<Sam> model;
+    private final SamQuality quality;
     private final IntFunction<RgbImage> frames;
     private final Runnable alive;
     private final int side;
@@ -42,8 +48,14 @@ final class SamSegmenter implements Segmenter {
      * @param alive run before each question; may throw to end the work
      */
     SamSegmenter(
-            Model<Sam> model, Function<Sam, Integer> input, IntFunction<RgbImage> frames, long bytes, Runnable alive) {
+            Model<Sam> model,
+            SamQuality quality,
+            Function<Sam, Integer> input,
+            IntFunction<RgbImage> frames,
+            long bytes,
+            Runnable alive) {
         this.model = model;
+        this.quality = quality;
         this.frames = frames;
         this.alive = alive;
         side = model.run("loading", input);
@@ -51,13 +63,27 @@ final class SamSegmenter implements Segmenter {
         memories = cache(MEMORIES_BYTES / side / side);
     }
 
+    /** What was used least recently goes first. Caffeine would keep the past frames, which were used often, and drop the new ones. */
     private static <K, V> Cache<K, V> cache(long size) {
-        return Caffeine.newBuilder().maximumSize(size).executor(Runnable::run).build();
+        return CacheBuilder.newBuilder().maximumSize(size).concurrencyLevel(1).build();
+    }
+
+    private static <K, V> V cached(Cache<K, V> cache, K key, Callable<V> compute) {
+        try {
+            return cache.get(key, compute);
+        } catch (ExecutionException | UncheckedExecutionException | ExecutionError e) {
+            throw Failures.causeOf(e);
+        }
     }
 
     /** @param name of a model in the cache, or its folder */
     static Model<Sam> open(ModelRuntime runtime, String name) {
         return Architectures.open(runtime, name, ModelCard.Kind.OUTLINE, Sam.class);
+    }
+
+    @Override
+    public SamQuality quality() {
+        return quality;
     }
 
     @Override
@@ -76,24 +102,27 @@ final class SamSegmenter implements Segmenter {
     public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
         alive.run();
         Memory shown = memory(seed);
-        List<Memory> others = recent.stream()
-                .filter(one -> !one.equals(seed))
-                .map(this::memory)
+        List<SamMask> others = recent.stream().filter(one -> !one.equals(seed)).toList();
+        List<Memory> near =
+                others.stream().limit(Sam.REMEMBERED_MASKS).map(this::memory).toList();
+        List<float[]> earlier = others.stream()
+                .skip(near.size())
+                .map(one -> one.proposal().pointer())
                 .toList();
         ImageEmbedding image = see(crop);
-        List<Proposal> proposals = model.run("an image", sam -> sam.follow(image, shown, others));
+        List<Proposal> proposals = model.run("an image", sam -> sam.follow(image, shown, near, earlier));
         return Collections.max(proposals, Comparator.comparingDouble(Proposal::score));
     }
 
     private Memory memory(SamMask mask) {
-        return memories.get(mask, key -> {
+        return cached(memories, mask, () -> {
             ImageEmbedding image = see(mask.crop());
             return model.run("an image", sam -> sam.remember(image, mask.proposal()));
         });
     }
 
     private ImageEmbedding see(Crop crop) {
-        return seen.get(crop, key -> see(model, frames.apply(crop.frame()).cut(crop.box()), side));
+        return cached(seen, crop, () -> see(model, frames.apply(crop.frame()).cut(crop.box()), side));
     }
 
     /** Encodes an image that is stretched to a square. */

@@ -43,9 +43,11 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
      * @param others objects that are tracked already
      */
     Optional<SamMask> process(PromptTrack prompt, IntFunction<Rle> foreground, List<TrackedObject> others) {
-        List<Probe> probes = Concurrently.map(
-                frames(prompt, others.isEmpty() ? PROBES : FEWER_PROBES),
-                mask -> probe(mask, foreground.apply(mask.frame())));
+        List<TrackMask> sample = frames(prompt.masks().values(), others.isEmpty() ? PROBES : FEWER_PROBES);
+        if (prompt.whole().values().stream().noneMatch(mask -> Shot.isLarge(mask.mask()))) {
+            return inBoxes(sample, others);
+        }
+        List<Probe> probes = Concurrently.map(sample, mask -> probe(mask, foreground.apply(mask.frame())));
         List<Seed> winners = new ArrayList<>();
         for (Probe probe : probes) {
             ProposalVote vote = probe.vote();
@@ -64,9 +66,27 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
                 .map(Seed::predicted);
     }
 
+    /** A small track is a single object, which points would divide into its parts. So its boxes prompt SAM, and the mask that fits best is the seed. */
+    private Optional<SamMask> inBoxes(List<TrackMask> sample, List<TrackedObject> others) {
+        return Concurrently.map(
+                        sample,
+                        rough -> BoxRefinement.inBox(
+                                        segmenter,
+                                        crops,
+                                        crops.of(rough.frame(), rough.mask().box()),
+                                        rough.mask())
+                                .map(found -> new Seed(
+                                        found,
+                                        found.proposal().score() * found.mask().iou(rough.mask()))))
+                .stream()
+                .flatMap(Optional::stream)
+                .filter(seed -> TrackedObject.taken(seed.predicted(), others) <= MOST_TAKEN)
+                .max(Comparator.comparingDouble(Seed::support))
+                .map(Seed::predicted);
+    }
+
     /** Evenly spread over the masks that are not much smaller than usual, as those of an occluded object are. */
-    private static List<TrackMask> frames(PromptTrack prompt, int most) {
-        Collection<TrackMask> all = prompt.masks().values();
+    static List<TrackMask> frames(Collection<TrackMask> all, int most) {
         double usual = Median.of(
                 all.stream().mapToDouble(one -> (double) one.mask().area()).toArray());
         List<TrackMask> whole =

@@ -9,6 +9,10 @@ interface Segmenter {
     /** Height and width of the logits of a proposal, which cover its crop. Prompts are in pixels of an image four times as large. */
     int logits();
 
+    default SamQuality quality() {
+        return SamQuality.FAST;
+    }
+
     /** What a prompt may mean: a whole object, and parts of it. */
     List<Proposal> propose(Crop crop, Prompt prompt);
 

@@ -1,7 +1,9 @@
 package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,16 +11,14 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Finds the objects of a shot and tracks them through its key frames, the surest prompt first. What an object covers is taken from all prompts.
  * So tracks that were pieces of it go, and what is left of a track that held two objects prompts the second. Not thread-safe.
  */
 final class ShotTracker {
-    /** Frames from one key frame to the next. */
-    private static final int STRIDE = 4;
 
     /** Masks that must be left of a track for it to prompt a further object. */
     private static final double LEAST_LEFT = 1;
@@ -32,40 +32,36 @@ final class ShotTracker {
     /** Share of a mask that prompts have to cover to speak for it in full. */
     private static final double COVERED = 0.5;
 
-    private final Segmenter segmenter;
+    private final Budget segmenter;
     private final Crops crops;
 
     private final Shot shot;
-    private final NavigableSet<Integer> keys = new TreeSet<>();
+    private final NavigableSet<Integer> keys;
 
     /** What the objects that were found have left of the tracks. */
     private final List<PromptTrack> prompts = new ArrayList<>();
 
-    ShotTracker(Segmenter segmenter, Shot shot) {
+    ShotTracker(Budget segmenter, Shot shot) {
         this.segmenter = segmenter;
         this.shot = shot;
-        crops = new Crops(shot.images().get(0).width(), shot.images().get(0).height());
-        int frames = shot.images().size();
-        // Counted in the video, so that the frames with objectness are among them.
-        for (int frame = Math.floorMod(-shot.first(), STRIDE); frame < frames; frame += STRIDE) {
-            keys.add(frame);
-        }
-        keys.add(0);
-        keys.add(frames - 1);
+        crops = new Crops(shot.size().width(), shot.size().height(), segmenter.quality());
+        keys = shot.keyFrames(segmenter.quality());
     }
 
-    /** The first and the last frame are among them. */
-    NavigableSet<Integer> keyFrames() {
-        return keys;
+    /** The objects that some tracks prompt; to be called once. */
+    List<TrackedObject> process(List<Track> tracks) {
+        tracks.forEach(track -> prompts.add(PromptTrack.of(track, keys, shot)));
+        List<TrackedObject> found = inKeyFrames();
+        FurtherFrames.segment(found.stream().map(Between::new).toList(), keys, segmenter);
+        return found;
     }
 
-    /** The objects that the tracks of the shot prompt. */
-    List<TrackedObject> process() {
-        shot.tracks().forEach(track -> prompts.add(PromptTrack.of(track, keys)));
+    private List<TrackedObject> inKeyFrames() {
+
         List<TrackedObject> found = new ArrayList<>();
         while (true) {
             prompts.removeIf(prompt -> prompt.left() < LEAST_LEFT);
-            if (prompts.isEmpty()) {
+            if (prompts.isEmpty() || segmenter.isSpent()) {
                 return found;
             }
             prompts.sort(Comparator.comparingDouble(PromptTrack::weight).reversed());
@@ -89,6 +85,7 @@ final class ShotTracker {
                     () -> follow(object, keys.tailSet(first.frame(), false)),
                     () -> follow(object, keys.headSet(first.frame(), false).descendingSet()));
             if (!object.isPartOf(found)
+                    && score(object) >= MatchingConfig.DEFAULT.minTrackScore()
                     && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
                 found.add(new TrackedObject(prompt, first, object.masks(), score(object)));
             }
@@ -120,20 +117,42 @@ final class ShotTracker {
     private void follow(TrackedObject object, Set<Integer> frames) {
         ObjectFollower follower = follower(object);
         for (int frame : frames) {
-            if (!follower.isLostFor(PATIENCE) || !masks(frame).isEmpty()) {
-                object.add(follower.next(frame, object.prompt().at(frame).map(Rle::box)));
+            List<Rle> unexplained = masks(frame);
+            if (follower.isLostFor(PATIENCE) && unexplained.isEmpty()) {
+                continue;
             }
+            SamMask found = follower.find(frame, object.prompt().at(frame).map(Rle::box));
+            // When an object has left, SAM takes anything similar for it. So it comes back only where a prompt is.
+            boolean believed = found.isSeen()
+                    && (!follower.isLostFor(1)
+                            || unexplained.stream().anyMatch(mask -> Rle.intersection(mask, found.mask()) > 0));
+            follower.take(believed ? Optional.of(found) : Optional.empty());
+            object.add(believed ? found : found.unseen());
         }
     }
 
-    /**
-     * Segments an object in one more frame.
-     *
-     * @param around masks at one or both sides that show it
-     */
-    void segmentBetween(TrackedObject object, int frame, List<SamMask> around) {
-        Box expected = Rle.union(around.stream().map(SamMask::mask).toList()).box();
-        object.add(follower(object).in(crops.of(frame, expected), around));
+    /** An object between its key frames, where SAM remembers its masks on both sides. */
+    private final class Between implements FurtherFrames.Subject {
+        private final TrackedObject object;
+
+        Between(TrackedObject object) {
+            this.object = object;
+        }
+
+        @Override
+        public double change(int from, int to) {
+            return FurtherFrames.change(
+                    object.at(from).map(SamMask::mask), object.at(to).map(SamMask::mask));
+        }
+
+        @Override
+        public void segmentBetween(int from, int frame, int to) {
+            List<SamMask> around = Stream.concat(object.at(from).stream(), object.at(to).stream())
+                    .toList();
+            Box expected =
+                    Rle.union(around.stream().map(SamMask::mask).toList()).box();
+            object.add(follower(object).in(crops.of(frame, expected), around));
+        }
     }
 
     /**
@@ -142,7 +161,7 @@ final class ShotTracker {
      */
     private double score(TrackedObject object) {
         double scores = 0;
-        double frames = 0;
+
         for (SamMask predicted : object.seen()) {
             Rle own = predicted.mask();
             double covered = 0;
@@ -152,18 +171,16 @@ final class ShotTracker {
                 if (mask != null) {
                     double share = Rle.intersection(mask.mask(), own) / (double) own.area();
                     covered += share;
-                    sum += share * mask.score();
+                    sum += share * prompt.track().score();
                 }
             }
             scores += sum / Math.max(COVERED, covered);
-            frames += covered / Math.max(COVERED, covered);
         }
         double predictedIou = object.seen().stream()
                 .mapToDouble(predicted -> predicted.proposal().score())
                 .average()
                 .orElse(0);
-        // The root, because the score of a track is the square of that of its masks.
-        double root = Math.sqrt(predictedIou / (frames * object.seen().size()));
-        return frames == 0 ? 0 : Math.min(1, scores * root);
+        return Math.min(
+                1, Math.sqrt(predictedIou * scores / Math.max(1, object.seen().size())));
     }
 }

@@ -2,10 +2,10 @@ package io.flowcut.activities.segment.sam;
 
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
-import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 
 /** The small pieces and holes that a mask has where its logits are close to 0. */
@@ -49,14 +49,19 @@ final class Specks {
         return Rle.encode(mask);
     }
 
-    /** Visits the pixels of small holes. */
-    static void forPinholes(BinaryMask mask, IntConsumer visitor) {
+    static Rle withoutPinholes(Rle mask) {
+        BoxedMask boxed = BoxedMask.of(mask);
+        fillPinholes(boxed.inside());
+        return boxed.inFrame(mask.width(), mask.height());
+    }
+
+    static void fillPinholes(BinaryMask mask) {
         BinaryMask holes =
                 new BinaryMask(mask.width(), mask.height(), mask.pixels().clone());
         holes.fillHoles();
         for (int pixel = 0; pixel < holes.pixels().length; pixel++) {
             holes.pixels()[pixel] ^= mask.pixels()[pixel];
         }
-        PlaneFilter.forSmallRegions(holes, SPECK * mask.area(), visitor);
+        PlaneFilter.forSmallRegions(holes, SPECK * mask.area(), pixel -> mask.pixels()[pixel] = 1);
     }
 }

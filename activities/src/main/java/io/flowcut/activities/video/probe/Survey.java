@@ -91,8 +91,14 @@ final class Survey {
                 .map(view.labelled()::frame)
                 .map(view::at)
                 .forEach(jumps::set);
-        return KeyFrames.choose(
-                IntStream.of(found.places()).mapToDouble(seconds).toArray(), jumps);
+        BitSet lit = joined(SurveySection.Found::flashes);
+        // Nothing can be seen to move in a flash, so its masks are interpolated too.
+        int last = view.frames() - 1;
+        return IntStream.of(KeyFrames.choose(
+                        IntStream.of(found.places()).mapToDouble(seconds).toArray(), jumps))
+                .filter(key ->
+                        key == 0 || key == last || !lit.get(view.labelled().before(view.place(key))))
+                .toArray();
     }
 
     /** The image between bars, where there are any. {@code region} is where the frames were cropped from. */

@@ -3,6 +3,7 @@ package io.flowcut.activities.video.probe;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.Orientation;
 import io.flowcut.activities.video.survey.Bars;
+import io.flowcut.activities.video.survey.FlashFinder;
 import io.flowcut.activities.video.survey.Grey;
 import io.flowcut.activities.video.survey.KeyFrames;
 import io.flowcut.activities.video.survey.Overlays;
@@ -30,6 +31,7 @@ final class SurveySection {
     private final BitSet steps = new BitSet();
     private final KeyFrames keyFrames = new KeyFrames();
     private final BitSet jumps = new BitSet();
+    private final FlashFinder flashes = new FlashFinder();
     private int frames;
 
     /** The last frames, whose motion is not measured yet. */
@@ -45,7 +47,14 @@ final class SurveySection {
      * @param steps the frames with which a step of {@link Pace} begins
      * @param jumps the frames that {@link KeyFrames} finds to differ suddenly from the one before
      */
-    record Found(int frames, long[] distinct, long[] idle, long[] steps, long[] jumps, Overlays.Found overlays) {}
+    record Found(
+            int frames,
+            long[] distinct,
+            long[] idle,
+            long[] steps,
+            long[] jumps,
+            long[] flashes,
+            Overlays.Found overlays) {}
 
     SurveySection(int firstFrame) {
         this.firstFrame = firstFrame;
@@ -61,6 +70,7 @@ final class SurveySection {
             bars = new Bars(grey.width(), grey.height(), firstFrame);
         }
         bars.add(grey);
+        flashes.add(grey);
         repeats.add(image);
         pauses.add(image);
         frames++;
@@ -110,6 +120,7 @@ final class SurveySection {
                 pauses.finish().toLongArray(),
                 steps.toLongArray(),
                 jumps.toLongArray(),
+                flashes.finish().toLongArray(),
                 overlays.finish(frames));
         return new Survey.Section(found, Objects.requireNonNull(bars).counts());
     }

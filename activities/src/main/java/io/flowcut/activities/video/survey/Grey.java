@@ -38,6 +38,12 @@ public record Grey(int width, int height, byte[] levels) {
         }
     }
 
+    double mean() {
+        try (Mat own = mat()) {
+            return opencv_core.norm(own, opencv_core.NORM_L1, null) / levels.length;
+        }
+    }
+
     /** The mean absolute difference from a frame of the same size. */
     double difference(Grey other) {
         try (Mat own = mat();

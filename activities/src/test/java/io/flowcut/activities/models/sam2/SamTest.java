@@ -123,7 +123,7 @@ class SamTest {
 
     @Test
     void masksFromMemoryAreThoseOfTransformers() {
-        same("followed", sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL))));
+        same("followed", sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL)), List.of()));
     }
 
     @Test

@@ -11,7 +11,7 @@ class CrowdCountTest {
     }
 
     private static boolean isCrowd(CrowdCount.Frame... frames) {
-        return new CrowdCount(List.of(frames)).isCrowd();
+        return new CrowdCount(List.of(frames), frames.length).isCrowd();
     }
 
     @Test
@@ -25,5 +25,15 @@ class CrowdCountTest {
         assertThat(isCrowd(frame(2, 0), frame(2, 1), frame(2, 1))).isTrue();
         assertThat(isCrowd(frame(1, 5), frame(2, 5), frame(2, 5))).isFalse();
         assertThat(isCrowd(frame(2, 5), frame(2, 5))).isFalse();
+    }
+
+    @Test
+    void noSingleFrameDecidesForAShortShot() {
+        assertThat(new CrowdCount(List.of(frame(9, 0), frame(2, 0)), 1).isCrowd())
+                .isFalse();
+        assertThat(new CrowdCount(List.of(frame(3, 0), frame(6, 0)), 1).isCrowd())
+                .isTrue();
+        assertThat(new CrowdCount(List.of(frame(3, 0), frame(3, 0)), 1).isCrowd())
+                .isFalse();
     }
 }

@@ -25,7 +25,7 @@ class ClicksTest {
     private static final Rle BOTH = rectangle(2, 2, 110, 110);
     private static final Click ON_RIDER = new Click(0.5f, 0.2f, true);
 
-    private final Crops crops = new Crops(SIDE, SIDE);
+    private final Crops crops = new Crops(SIDE, SIDE, SamQuality.FAST);
 
     /** Gives the same proposals for every prompt, and sees the horse in some frames. */
     private record Answers(List<Proposal> proposals, IntPredicate seen) implements Segmenter {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CropsTest {
-    private final Crops crops = new Crops(120, 120);
+    private final Crops crops = new Crops(120, 120, SamQuality.FAST);
 
     @Test
     void neighboursShareAViewAndASmallThingHasItsOwn() {

@@ -4,17 +4,16 @@ import static io.flowcut.activities.segment.sam.Rectangles.rectangle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
-import io.flowcut.activities.flow.DisFlow;
-import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.shots.FrameTokens;
-import io.flowcut.workflows.config.FlowConfig;
+import io.flowcut.activities.track.VideoMotion;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** With a network that knows the true objects, and black pictures, in which the flow sees nothing move. */
+/** With a network that knows the true objects, and no optical flow. */
 class ShotMasksTest {
     private static final int SIDE = Rectangles.SIDE;
     private static final int FRAMES = 25;
@@ -83,31 +82,36 @@ class ShotMasksTest {
         }
     }
 
-    private List<List<FrameObject>> outline(List<IntFunction<Rle>> objects, List<IntFunction<Rle>> found) {
-        List<Track> tracks = found.stream()
-                .map(track -> new Track(
-                        1,
+    private List<RefinedTrack> refine(
+            List<IntFunction<Rle>> objects, List<IntFunction<Rle>> found, boolean identified) {
+        List<Track> tracks = IntStream.range(0, found.size())
+                .mapToObj(i -> new Track(
+                        i + 1,
                         0.8,
                         IntStream.range(0, FRAMES)
-                                .mapToObj(t -> new TrackMask(t, track.apply(t), 0.8))
+                                .mapToObj(t -> new TrackMask(t, found.get(i).apply(t), 0.8))
                                 .filter(mask -> mask.mask().area() > 0)
                                 .toList()))
                 .toList();
-        List<List<FrameObject>> masks = IntStream.range(0, FRAMES)
-                .mapToObj(t -> found.stream()
-                        .map(track -> new FrameObject(track.apply(t), 0.8))
-                        .filter(mask -> mask.mask().area() > 0)
+        Shot shot = new Shot(
+                new ShotTracks(new FrameRange(0, FRAMES), tracks, identified),
+                new FrameSize(SIDE, SIDE),
+                Collections.nCopies(FRAMES, new VideoMotion(null).next()),
+                objectness);
+        return new ShotMasks(shot, new Knowing(objects, looked)).process();
+    }
+
+    private List<List<FrameObject>> outline(List<IntFunction<Rle>> objects, List<IntFunction<Rle>> found) {
+        return byFrame(refine(objects, found, false));
+    }
+
+    private static List<List<FrameObject>> byFrame(List<RefinedTrack> tracks) {
+        return IntStream.range(0, FRAMES)
+                .mapToObj(t -> tracks.stream()
+                        .flatMap(one -> TrackMask.at(one.track().masks(), t).stream())
+                        .map(mask -> new FrameObject(mask.mask(), mask.score()))
                         .toList())
                 .toList();
-        Shot shot = new Shot(
-                0,
-                Collections.nCopies(FRAMES, new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])),
-                masks,
-                tracks,
-                objectness);
-        try (DisFlow flow = new DisFlow(FlowConfig.DEFAULT)) {
-            return new ShotMasks(shot, new Knowing(objects, looked), flow).process();
-        }
     }
 
     private static void allShow(List<List<FrameObject>> frames, Rle... masks) {
@@ -134,9 +138,6 @@ class ShotMasksTest {
         List<List<FrameObject>> frames =
                 outline(List.of(t -> LEFT, t -> RIGHT), List.of(t -> rectangle(10, 30, 65, 70)));
         allShow(frames, LEFT, RIGHT);
-        assertThat(frames.get(7))
-                .extracting(FrameObject::identity)
-                .containsExactly(new Identity(0, 0, true), new Identity(0, 1, true));
     }
 
     @Test
@@ -164,21 +165,50 @@ class ShotMasksTest {
     }
 
     @Test
-    void twelveObjectsAreAllTrackedAndOneThatEntersLateIsFound() {
+    void manyObjectsGetTheirMasksFromBoxes() {
         List<IntFunction<Rle>> objects = IntStream.range(0, 12)
                 .<IntFunction<Rle>>mapToObj(i -> t -> i == 11 && t < 16
                         ? NOTHING
                         : rectangle(4 + 26 * (i % 4), 4 + 30 * (i / 4), 24 + 26 * (i % 4), 24 + 30 * (i / 4)))
                 .toList();
-        List<List<FrameObject>> frames = outline(objects, objects);
+        List<List<FrameObject>> frames = outline(
+                objects,
+                objects.stream()
+                        .<IntFunction<Rle>>map(object -> t -> object.apply(t).without(rectangle(0, 0, SIDE, 8)))
+                        .toList());
         assertThat(frames.get(0)).hasSize(11);
-        assertThat(frames.get(20))
-                .hasSize(12)
-                .allMatch(mask -> mask.identity() != null && mask.identity().whole());
+        assertThat(frames.get(21))
+                .extracting(FrameObject::mask)
+                .containsExactlyInAnyOrderElementsOf(
+                        objects.stream().map(one -> one.apply(21)).toList());
+        assertThat(looked)
+                .as("the memory is asked only before the last one enters")
+                .containsExactly(12);
     }
 
     @Test
     void aTrackThatTheNetworkMakesNothingOfStays() {
         allShow(outline(List.of(t -> LEFT), List.of(t -> LEFT, t -> RIGHT)), LEFT, RIGHT);
+    }
+
+    @Test
+    void aGoodMaskOfAnIndividualStaysPixelForPixelAndAPoorOneIsReplaced() {
+        Rle good = rectangle(10, 30, 40, 67);
+        List<RefinedTrack> tracks =
+                refine(List.of(t -> LEFT, t -> RIGHT), List.of(t -> good, t -> rectangle(42, 48, 65, 70)), true);
+
+        allShow(byFrame(tracks), good, RIGHT);
+        assertThat(tracks)
+                .noneMatch(RefinedTrack::followed)
+                .extracting(one -> one.track().id())
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void aTrackKeepsTheFramesInWhichSamLosesItsObject() {
+        List<RefinedTrack> tracks = refine(List.of(t -> t < 17 ? LEFT : NOTHING), List.of(t -> LEFT), false);
+
+        assertThat(tracks).hasSize(1);
+        allShow(byFrame(tracks), LEFT);
     }
 }

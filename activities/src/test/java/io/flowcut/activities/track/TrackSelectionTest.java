@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class CrossCheckTest {
+class TrackSelectionTest {
     private static final Rle CAR = Scene.box(10, 10, 60, 30);
     private static final Rle FRONT = Scene.box(10, 10, 32, 28);
     private static final Rle REAR = Scene.box(42, 10, 26, 28);
@@ -27,7 +27,12 @@ class CrossCheckTest {
     }
 
     private static List<Track> check(Track moving, Track... instances) {
-        return new CrossCheck(List.of(instances), MaskSpill.temporary(), () -> {}).process(List.of(moving));
+        return select(moving, 0, instances);
+    }
+
+    private static List<Track> select(Track moving, double objectness, Track... instances) {
+        return new TrackSelection(List.of(instances), MaskSpill.temporary(), () -> {})
+                .process(List.of(moving), tracks -> new double[] {objectness});
     }
 
     @Test
@@ -71,28 +76,36 @@ class CrossCheckTest {
             track(3, 0.6, 0, 8, BALL)
         };
 
-        assertThat(check(track(1, 0.9, 0, 8, Scene.box(10, 10, 10, 12)), people))
+        assertThat(check(track(1, 0.7, 0, 8, Scene.box(10, 10, 10, 12)), people))
                 .containsExactly(people);
     }
 
     @Test
     void aDividedTrackKeepsTheFramesThatTheNetworkHasNotSeen() {
-        Track car = track(1, 0.6, 0, 8, CAR);
-        Track other = track(2, 0.6, 0, 8, Scene.box(90, 10, 25, 30));
+        Rle van = Scene.box(90, 10, 25, 30);
+        Track car = track(1, 0.7, 0, 24, CAR);
+        Track other = track(2, 0.7, 0, 24, van);
 
-        assertThat(check(track(1, 0.9, 0, 12, CAR, Scene.box(90, 10, 25, 30)), car, other))
-                .containsExactly(
-                        track(1, 0.9, 8, 12, CAR, Scene.box(90, 10, 25, 30)), car.numbered(2), other.numbered(3));
+        assertThat(check(track(1, 0.75, 0, 36, CAR, van), car, other))
+                .containsExactly(track(1, 0.75, 24, 36, CAR, van), car.numbered(2), other.numbered(3));
     }
 
     @Test
-    void aWeakTrackGoesOnlyBesideASureInstance() {
-        Track foam = track(1, 0.35, 0, 8, CAR);
-        Track sure = track(1, 0.6, 0, 8, BALL);
+    void aWeakTrackStaysHoweverSureAnInstanceElsewhereIs() {
+        Track skater = track(2, 0.32, 0, 8, CAR);
+        Track sure = track(1, 0.9, 0, 8, BALL);
 
-        assertThat(check(foam, sure)).containsExactly(sure);
-        assertThat(check(foam, sure.scored(0.45))).hasSize(2);
-        assertThat(check(foam.scored(0.45), sure)).hasSize(2);
+        assertThat(check(skater, sure)).containsExactly(sure, skater);
+    }
+
+    @Test
+    void whatAnInstanceLeavesOfATrackStaysIfItLooksLikeObjects() {
+        Rle one = Scene.box(10, 10, 15, 30);
+        Track group = track(1, 0.4, 0, 16, CAR);
+        Track found = track(1, 0.7, 0, 16, one);
+
+        assertThat(select(group, 0.7, found)).containsExactly(found, track(2, 0.4, 0, 16, CAR.without(one)));
+        assertThat(select(group, 0.3, found)).containsExactly(found);
     }
 
     @Test

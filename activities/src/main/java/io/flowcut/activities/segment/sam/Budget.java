@@ -1,0 +1,64 @@
+package io.flowcut.activities.segment.sam;
+
+import io.flowcut.activities.models.sam2.Prompt;
+import io.flowcut.activities.models.sam2.Proposal;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Counts SAM's work on a shot. It counts questions and not seconds, so that every machine makes the same choices. Thread-safe. */
+final class Budget implements Segmenter {
+    /** What the questions cost on a CPU, relative to each other. */
+    private static final int ENCODING = 12;
+
+    private static final int FOLLOWING = 7;
+    private static final int PROPOSING = 1;
+
+    /** What a frame may cost on average. */
+    private static final int PER_FRAME = 30;
+
+    /** A shorter shot gets as much, since choosing its objects costs the same. */
+    private static final int FEWEST_FRAMES = 24;
+
+    private final Segmenter segmenter;
+    private final int allowed;
+    private final Set<Crop> encoded = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger spent = new AtomicInteger();
+
+    Budget(Segmenter segmenter, int frames) {
+        this.segmenter = segmenter;
+        allowed = PER_FRAME * Math.max(FEWEST_FRAMES, frames);
+    }
+
+    /** Full quality has no limit. */
+    boolean isSpent() {
+        return quality() == SamQuality.FAST && spent.get() >= allowed;
+    }
+
+    private void count(Crop crop, int cost) {
+        spent.addAndGet(cost + (encoded.add(crop) ? ENCODING : 0));
+    }
+
+    @Override
+    public int logits() {
+        return segmenter.logits();
+    }
+
+    @Override
+    public SamQuality quality() {
+        return segmenter.quality();
+    }
+
+    @Override
+    public List<Proposal> propose(Crop crop, Prompt prompt) {
+        count(crop, PROPOSING);
+        return segmenter.propose(crop, prompt);
+    }
+
+    @Override
+    public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
+        count(crop, FOLLOWING);
+        return segmenter.follow(crop, seed, recent);
+    }
+}

@@ -1,0 +1,113 @@
+package io.flowcut.activities.track;
+
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.MasksByFrame;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Chooses between the tracks of motion and the instances of tiled inference, which separate neighbours well but have rougher masks. Both are hypotheses
+ * about the same pixels, and they compete only where they overlap. A hypothesis that explains a share of a track's pixels is worth
+ *
+ * <pre>score^2 * share^(1/3)</pre>
+ *
+ * and the track, whose share is 1, stays unless the instances are worth more together. The root favours several objects over one that has merged them, and
+ * the square keeps weak instances from dividing a good track. Both powers were fitted on annotated clips (docs/benchmarks.md).
+ */
+public final class TrackSelection {
+    /** A large instance with a lower score is a piece of a group. Small objects score low even where they are right. */
+    private static final double WEAKEST = 0.35;
+
+    /** The objectness from which a track that has lost holds further objects, and not a wake or a shadow. */
+    private static final double OBJECTS = 0.5;
+
+    /** Fewer masks of such a track are a flicker beside the instances. */
+    private static final int FEWEST_LEFT = 12;
+
+    private final List<Track> instances;
+    private final MasksByFrame<Track> instanceMasks;
+    private final MaskSpill spill;
+    private final Runnable alive;
+
+    /** @param alive run for each mask */
+    public TrackSelection(List<Track> instances, MaskSpill spill, Runnable alive) {
+        this.instances = instances.stream()
+                .filter(track -> track.score() >= WEAKEST || isSmall(track))
+                .toList();
+        this.spill = spill;
+        this.alive = alive;
+        instanceMasks = new MasksByFrame<>(this.instances, Track::masks);
+    }
+
+    private static boolean isSmall(Track track) {
+        Rle middle = track.masks().get(track.masks().size() / 2).mask();
+        return RigidMask.isSmall(BoxedMask.of(middle), middle.width(), middle.height());
+    }
+
+    /** @param objectness gives the mean objectness under each of some tracks */
+    public List<Track> process(List<Track> tracks, Function<List<Track>, double[]> objectness) {
+        List<Track> winners = new ArrayList<>();
+        List<Track> losers = new ArrayList<>();
+        for (Track track : tracks) {
+            (worth(track, 1) >= worthOfInstances(track) ? winners : losers).add(track);
+        }
+        double[] objects = objectness.apply(losers);
+        List<Track> rests = new ArrayList<>();
+        for (int i = 0; i < losers.size(); i++) {
+            unexplained(losers.get(i), objects[i] >= OBJECTS ? 0.5 : 0).ifPresent(rests::add);
+        }
+        return combine(winners, combine(instances, rests));
+    }
+
+    private static double worth(Track hypothesis, double share) {
+        return hypothesis.score() * hypothesis.score() * Math.cbrt(share);
+    }
+
+    /** An instance explains a pixel of a track as far as it lies in that track itself. */
+    private double worthOfInstances(Track track) {
+        Map<Integer, Double> shares = new TreeMap<>();
+        for (TrackMask mask : track.masks()) {
+            for (MasksByFrame.Seen<Track> seen : instanceMasks.at(mask.frame())) {
+                double both = (double) Rle.intersection(mask.mask(), seen.pixels());
+                if (both > 0) {
+                    double share =
+                            both / mask.mask().area() * both / seen.pixels().area();
+                    shares.merge(seen.index(), share / track.masks().size(), Double::sum);
+                }
+            }
+            alive.run();
+        }
+        return shares.entrySet().stream()
+                .mapToDouble(one -> worth(instances.get(one.getKey()), one.getValue()))
+                .sum();
+    }
+
+    /** The masks of a track of which the instances cover no more than a share. */
+    private Optional<Track> unexplained(Track track, double share) {
+        MaskSpill.Builder rest = spill.builder();
+        for (TrackMask mask : track.masks()) {
+            long covered = instanceMasks.at(mask.frame()).stream()
+                    .mapToLong(seen -> Rle.intersection(mask.mask(), seen.pixels()))
+                    .sum();
+            if (covered <= share * mask.mask().area()) {
+                rest.add(mask);
+            }
+            alive.run();
+        }
+        return Optional.of(rest.build())
+                .filter(masks -> masks.size() >= FEWEST_LEFT)
+                .map(track::with);
+    }
+
+    private List<Track> combine(List<Track> strong, List<Track> weak) {
+        return new TrackCombination(strong, weak, TrackCombination.Masks.STRONG).process(spill, alive);
+    }
+}
