@@ -14,7 +14,7 @@ final class Dissolves {
     /** The frames from the middle of a transition to its ends. Each length is tried, since a short one leaves less time for motion. */
     private static final int[] HALVES = {3, 4, 6, 8, 12, 16, 24};
 
-    private static final int QUICK = 8;
+    
     private static final int LONGEST = 2 * HALVES[HALVES.length - 1];
 
     /** The share of its ends' contrast that the middle of a dissolve has at most, and that of a fade. */
@@ -71,23 +71,17 @@ final class Dissolves {
 
     /** Adds the middles to the first frames of the shots. A transition is seen many times, and the shortest sight tells its place best. */
     void addTo(NavigableSet<Integer> shots) {
-        for (Transition one : found) {
-            // Each step of a quick fade looks like a cut.
-            if (one.contrast() < FADED && one.half() <= QUICK) {
-                inside(one, shots).clear();
-            }
-        }
+        
         found.sort(Comparator.comparingInt(Transition::half).thenComparingDouble(Transition::contrast));
         for (Transition one : found) {
-            if (inside(one, shots).isEmpty()) {
+            if (shots.subSet(one.middle() - one.half() + 1, one.middle() + one.half() + 1).isEmpty()) {
                 shots.add(one.middle());
             }
         }
     }
 
-    private static Set<Integer> inside(Transition one, NavigableSet<Integer> shots) {
-        return shots.subSet(one.middle() - one.half() + 1, one.middle() + one.half() + 1);
-    }
+    /** Whether a frame lies in a transition, or at its end. */
+boolean covers(int frame) { return found.stream().anyMatch(one -> Math.abs(frame - one.middle()) <= one.half() + 1); }
 
     /** The sum of the squared differences between neighbouring tokens. */
     private static double contrast(FrameTokens frame) {

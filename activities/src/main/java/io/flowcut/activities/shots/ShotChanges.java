@@ -1,5 +1,6 @@
 package io.flowcut.activities.shots;
 
+import java.util.Set;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayDeque;
@@ -23,7 +24,10 @@ public final class ShotChanges {
     /** The share of a flash's change of the colours that may be left after it. */
     private static final double AFTER_FLASH = 0.2;
 
-    /** Frames to each side that are looked at. */
+    /** The share of a difference from which another one is a step of the same transition. */
+private static final double SIMILAR = 0.6;
+
+/** Frames to each side that are looked at. */
     private static final int REACH = 3;
 
     private static final int SAMPLED_EVERY = 8;
@@ -33,6 +37,10 @@ public final class ShotChanges {
 
     private final NavigableSet<Integer> shots = new TreeSet<>(List.of(0));
     private final Dissolves dissolves = new Dissolves();
+
+/** Cuts that may be the first or the last step of a quick dissolve. */
+private final Set<Integer> gradual = new TreeSet<>();
+
     /** Frames that begin a shot as far as the images tell. */
     private final Deque<Integer> candidates = new ArrayDeque<>();
 
@@ -91,12 +99,17 @@ public final class ShotChanges {
         while (!candidates.isEmpty() && candidates.getFirst() < before) {
             int frame = candidates.removeFirst();
             if (after(frame - 1) > AGAINST_OTHERS * around(frame - 1)) {
-                shots.add(frame);
+                (isOneOfSteps(frame - 1, 1) || isOneOfSteps(frame - 1, -1) ? gradual : shots).add(frame);
             }
         }
     }
 
-    /** Looks at a frame when the window has those behind it. */
+    /** Whether the next two differences in a direction are nearly as large. */
+private boolean isOneOfSteps(int index, int direction) {
+return IntStream.of(index + direction, index + 2 * direction).allMatch(i -> i >= 0 && i < frames - 1 && after(i) > SIMILAR * after(index));
+}
+
+/** Looks at a frame when the window has those behind it. */
     private void look(int frame) {
         if (frame < 1 || after(frame - 1) < CUT) {
             return;
@@ -124,7 +137,8 @@ public final class ShotChanges {
             look(frame);
         }
         confirm(frames);
-        dissolves.addTo(shots);
+        gradual.stream().filter(frame -> !dissolves.covers(frame)).forEach(shots::add);
+dissolves.addTo(shots);
         return List.copyOf(shots);
     }
 

@@ -75,7 +75,7 @@ class PlanCommandTest extends CommandTest {
                         "matching, on the queue flowcut-cpu");
         assertThat(out.toString().lines())
                 .contains(
-                        "  for the whole video; finds the objects of motion; reads flow, tokens",
+                        "  for the whole video; finds the objects of crowd and motion; reads flow, tokens",
                         "  flow.stride=2",
                         "  footage.autoStride=false (adapted from true)",
                         "  crf.iterations=10",

@@ -105,9 +105,9 @@ class EditedVideoTest {
     }
 
     @Test
-    void anObjectThatIsTooFastForTheKeyFramesIsTrackedAloneAndTheSameAfterAKill() throws Exception {
+    void aFastObjectGetsFurtherKeyFramesAndTheSameTrackAfterAKill() throws Exception {
         Take take = red(-130, 7);
-        Path video = film(60, 60, take::level);
+        Path video = film(120, 72, take::level);
 
         List<List<Rle>> tracks = label(video, "out");
 
@@ -115,7 +115,7 @@ class EditedVideoTest {
         assertThat(IntStream.range(22, 38)).allMatch(t -> tracks.get(0).get(t).iou(take.mask(t)) > 0.5);
         assertThat(json("out/run.json").at("/gpu/frames").asInt())
                 .as("key frames")
-                .isLessThan(35);
+                .isLessThan(42);
 
         ProgramProcess process = ProgramProcess.start(folder, "label", Map.of(), arguments(video, "killed"));
         int third =

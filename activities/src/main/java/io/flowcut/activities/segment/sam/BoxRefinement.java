@@ -35,7 +35,10 @@ final class BoxRefinement implements FurtherFrames.Subject {
     private static final int MOST_CROPS = 6;
 
     private static final int FEWEST_CROPS = 2;
-    private static final int SAMPLES = 3;
+    /** The share of the budget up to which further frames are segmented. They gain little here, and finding a crowd has taken longer. */
+private static final double FURTHER = 0.8;
+
+private static final int SAMPLES = 3;
 
     private final Budget segmenter;
     private final Shot shot;
@@ -83,7 +86,7 @@ final class BoxRefinement implements FurtherFrames.Subject {
         if (!shot.given().identified()) {
             tracks.forEach(one -> one.ends().forEach(end -> extend(one, end)));
         }
-        FurtherFrames.segment(List.of(this), keys, segmenter);
+        FurtherFrames.segment(List.of(this), keys, () -> segmenter.isSpent(FURTHER));
         return tracks.stream().map(this::filled).toList();
     }
 

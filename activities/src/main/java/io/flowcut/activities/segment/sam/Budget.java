@@ -15,8 +15,8 @@ final class Budget implements Segmenter {
     private static final int FOLLOWING = 7;
     private static final int PROPOSING = 1;
 
-    /** What a frame may cost on average. */
-    private static final int PER_FRAME = 30;
+    /** What a frame may cost on average: about two CPU-seconds. */
+    private static final int PER_FRAME = 26;
 
     /** A shorter shot gets as much, since choosing its objects costs the same. */
     private static final int FEWEST_FRAMES = 24;
@@ -32,9 +32,9 @@ final class Budget implements Segmenter {
     }
 
     /** Full quality has no limit. */
-    boolean isSpent() {
-        return quality() == SamQuality.FAST && spent.get() >= allowed;
-    }
+    boolean isSpent() { return isSpent(1); }
+
+boolean isSpent(double share) { return quality() == SamQuality.FAST && spent.get() >= share * allowed; }
 
     private void count(Crop crop, int cost) {
         spent.addAndGet(cost + (encoded.add(crop) ? ENCODING : 0));

@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import java.util.function.BooleanSupplier;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
@@ -30,7 +31,7 @@ final class FurtherFrames {
 
     private FurtherFrames() {}
 
-    static void segment(List<? extends Subject> subjects, NavigableSet<Integer> keyFrames, Budget budget) {
+    static void segment(List<? extends Subject> subjects, NavigableSet<Integer> keyFrames, BooleanSupplier spent) {
         PriorityQueue<Gap> gaps =
                 new PriorityQueue<>(Comparator.comparingDouble(Gap::gain).reversed());
         int[] keys = Ints.toArray(keyFrames);
@@ -39,7 +40,7 @@ final class FurtherFrames {
                 gaps.add(Gap.of(subject, keys[i - 1], keys[i]));
             }
         }
-        while (!gaps.isEmpty() && gaps.element().gain() >= LEAST_GAIN && !budget.isSpent()) {
+        while (!gaps.isEmpty() && gaps.element().gain() >= LEAST_GAIN && !spent.getAsBoolean()) {
             Gap gap = gaps.remove();
             int middle = (gap.from() + gap.to()) / 2;
             gap.subject().segmentBetween(gap.from(), middle, gap.to());

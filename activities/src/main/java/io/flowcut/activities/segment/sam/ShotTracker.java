@@ -52,7 +52,7 @@ final class ShotTracker {
     List<TrackedObject> process(List<Track> tracks) {
         tracks.forEach(track -> prompts.add(PromptTrack.of(track, keys, shot)));
         List<TrackedObject> found = inKeyFrames();
-        FurtherFrames.segment(found.stream().map(Between::new).toList(), keys, segmenter);
+        FurtherFrames.segment(found.stream().map(Between::new).toList(), keys, segmenter::isSpent);
         return found;
     }
 
