@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Set;
 
 /**
  * Finds the middles of dissolves, and of fades through a plain colour. The mean of two unrelated images has half of their contrast, whatever moves in them
@@ -14,7 +13,6 @@ final class Dissolves {
     /** The frames from the middle of a transition to its ends. Each length is tried, since a short one leaves less time for motion. */
     private static final int[] HALVES = {3, 4, 6, 8, 12, 16, 24};
 
-    
     private static final int LONGEST = 2 * HALVES[HALVES.length - 1];
 
     /** The share of its ends' contrast that the middle of a dissolve has at most, and that of a fade. */
@@ -71,17 +69,20 @@ final class Dissolves {
 
     /** Adds the middles to the first frames of the shots. A transition is seen many times, and the shortest sight tells its place best. */
     void addTo(NavigableSet<Integer> shots) {
-        
+
         found.sort(Comparator.comparingInt(Transition::half).thenComparingDouble(Transition::contrast));
         for (Transition one : found) {
-            if (shots.subSet(one.middle() - one.half() + 1, one.middle() + one.half() + 1).isEmpty()) {
+            if (shots.subSet(one.middle() - one.half() + 1, one.middle() + one.half() + 1)
+                    .isEmpty()) {
                 shots.add(one.middle());
             }
         }
     }
 
     /** Whether a frame lies in a transition, or at its end. */
-boolean covers(int frame) { return found.stream().anyMatch(one -> Math.abs(frame - one.middle()) <= one.half() + 1); }
+    boolean covers(int frame) {
+        return found.stream().anyMatch(one -> Math.abs(frame - one.middle()) <= one.half() + 1);
+    }
 
     /** The sum of the squared differences between neighbouring tokens. */
     private static double contrast(FrameTokens frame) {

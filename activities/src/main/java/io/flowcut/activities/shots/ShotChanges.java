@@ -1,12 +1,12 @@
 package io.flowcut.activities.shots;
 
-import java.util.Set;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.flow.FlowPair;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -25,9 +25,9 @@ public final class ShotChanges {
     private static final double AFTER_FLASH = 0.2;
 
     /** The share of a difference from which another one is a step of the same transition. */
-private static final double SIMILAR = 0.6;
+    private static final double SIMILAR = 0.6;
 
-/** Frames to each side that are looked at. */
+    /** Frames to each side that are looked at. */
     private static final int REACH = 3;
 
     private static final int SAMPLED_EVERY = 8;
@@ -38,8 +38,8 @@ private static final double SIMILAR = 0.6;
     private final NavigableSet<Integer> shots = new TreeSet<>(List.of(0));
     private final Dissolves dissolves = new Dissolves();
 
-/** Cuts that may be the first or the last step of a quick dissolve. */
-private final Set<Integer> gradual = new TreeSet<>();
+    /** Cuts that may be the first or the last step of a quick dissolve. */
+    private final Set<Integer> gradual = new TreeSet<>();
 
     /** Frames that begin a shot as far as the images tell. */
     private final Deque<Integer> candidates = new ArrayDeque<>();
@@ -105,11 +105,12 @@ private final Set<Integer> gradual = new TreeSet<>();
     }
 
     /** Whether the next two differences in a direction are nearly as large. */
-private boolean isOneOfSteps(int index, int direction) {
-return IntStream.of(index + direction, index + 2 * direction).allMatch(i -> i >= 0 && i < frames - 1 && after(i) > SIMILAR * after(index));
-}
+    private boolean isOneOfSteps(int index, int direction) {
+        return IntStream.of(index + direction, index + 2 * direction)
+                .allMatch(i -> i >= 0 && i < frames - 1 && after(i) > SIMILAR * after(index));
+    }
 
-/** Looks at a frame when the window has those behind it. */
+    /** Looks at a frame when the window has those behind it. */
     private void look(int frame) {
         if (frame < 1 || after(frame - 1) < CUT) {
             return;
@@ -138,7 +139,7 @@ return IntStream.of(index + direction, index + 2 * direction).allMatch(i -> i >=
         }
         confirm(frames);
         gradual.stream().filter(frame -> !dissolves.covers(frame)).forEach(shots::add);
-dissolves.addTo(shots);
+        dissolves.addTo(shots);
         return List.copyOf(shots);
     }
 

@@ -8,6 +8,7 @@ import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.Submissions;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.training.TrainingResult;
 import java.util.List;
 import java.util.Optional;
@@ -88,9 +89,15 @@ final class TrainCommand extends BaseCommand {
 
     @Override
     void execute() {
-        FlowCutConfig settings = config.load(
+        FlowCutConfig given = config.load(
                 environment(), preset.settings(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
-        settings.training().checkSizes();
+        given.training().checkSizes();
+        JobOutput.of(out).checkStart(given.training().network());
+        // A training labels nothing, so the models that a shared configuration names for that are not fetched.
+        FlowCutConfig settings = withModel(
+                        given.with(PipelineConfig.DEFAULT),
+                        storage -> detach ? storage.shared() : Job.store(storage, out))
+                .with(given.pipeline());
         Location folder = Location.of(JobOutput.of(out).uri());
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);

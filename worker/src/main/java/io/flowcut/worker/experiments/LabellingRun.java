@@ -4,13 +4,10 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.activities.training.experiments.OutputOutbox;
-import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
-import io.flowcut.mlflow.TrackingEvent.LinkedRun;
-import io.flowcut.mlflow.TrackingEvent.RunsLinked;
-import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.Markdown;
@@ -28,8 +25,6 @@ import java.util.Optional;
 record LabellingRun(RunSummary summary, Location out) {
     /** So many fit into a description. */
     private static final int MOST_SKIPPED = 5;
-
-    private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
 
     /** The settings that have shaped the labels. The artifact run.json has all. */
     Map<String, Map<String, Object>> parameters() {
@@ -105,17 +100,7 @@ record LabellingRun(RunSummary summary, Location out) {
         events.add(new DatasetLogged(
                 videos().orElse("videos"), summary.digests().inputs(), source, "[]", profile, "labelling"));
         // At most one of the two is set.
-        String model = model("prediction") + model("detector");
-        if (model.contains("/")) {
-            Location folder = Location.of(model);
-            Optional<ModelVersion> version = RegisteredModels.versionIn(files, folder);
-            version.ifPresent(one -> events.add(new TagsSet(Map.of("flowcut.model", one.uri()))));
-            Optional<LinkedRun> training = version.flatMap(ModelVersion::run);
-            if (version.isEmpty() && folder.name().equals("model")) {
-                training = OutputOutbox.lastRun(files, folder.parent(), TRAINING);
-            }
-            training.ifPresent(run -> events.add(new RunsLinked("model", List.of(run))));
-        }
+        events.addAll(ModelOrigin.events(files, model("prediction") + model("detector")));
         return events;
     }
 

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
@@ -14,7 +15,6 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +26,6 @@ import java.util.function.Function;
  * keeps its version when an alias moves, and its workers need no access to the registry.
  */
 public final class RegisteredModels {
-
-    /** Says which version a folder holds. It is written last, so a folder that has it is complete. */
-    private static final String VERSION_FILE = "flowcut-registry.json";
 
     private final TrackedFiles s3;
     private final Tracking tracking;
@@ -49,11 +46,16 @@ public final class RegisteredModels {
         PipelineConfig config = given.pipeline();
         boolean detector = config.detector().named();
         String uri = detector ? config.detector().model() : config.prediction().model();
+        FlowCutConfig labelling = resolve(given, detector ? "detector.model" : "prediction.model", uri, fetch);
+        return resolve(labelling, "network.weights", given.training().network().weights(), fetch);
+    }
+
+    private FlowCutConfig resolve(FlowCutConfig given, String key, String uri, Function<ModelVersion, String> fetch) {
         if (!uri.startsWith(ModelVersion.SCHEME)) {
             return given;
         }
         try {
-            return given.with(detector ? "detector.model" : "prediction.model", fetch.apply(tracking.findModel(uri)));
+            return given.with(key, fetch.apply(tracking.findModel(uri)));
         } catch (TrackingException e) {
             throw failure(uri, e);
         }
@@ -75,14 +77,15 @@ public final class RegisteredModels {
     public String fetch(ModelVersion model, Storage storage) {
         FileSystem files = storage.files();
         Location folder = storage.artifacts().model(key(model));
-        if (files.stat(folder.resolve(VERSION_FILE)).isEmpty()) {
+        if (files.stat(folder.resolve(ModelOrigin.VERSION_FILE)).isEmpty()) {
             try (WorkFolder work = new WorkFolder()) {
                 Location local = Location.of(work.path());
                 for (Location file : download(model, work, files)) {
                     files.copy(file, folder.resolve(file.in(local)));
                 }
             }
-            files.write(folder.resolve(VERSION_FILE), out -> out.write(Json.READABLE.writeValueAsBytes(model)));
+            files.write(
+                    folder.resolve(ModelOrigin.VERSION_FILE), out -> out.write(Json.READABLE.writeValueAsBytes(model)));
         }
         return folder.toString();
     }
@@ -106,7 +109,7 @@ public final class RegisteredModels {
         }
         List<Location> found = new ArrayList<>();
         files.walk(Location.of(work.path()), entry -> found.add(entry.location()));
-        found.removeIf(file -> file.name().equals(VERSION_FILE));
+        found.removeIf(file -> file.name().equals(ModelOrigin.VERSION_FILE));
         if (found.isEmpty()) {
             throw new FlowCutException(ErrorType.MISSING_MODEL, model.uri() + ": no files in " + model.files());
         }
@@ -116,17 +119,5 @@ public final class RegisteredModels {
     private static FlowCutException failure(String uri, TrackingException cause) {
         ErrorType type = cause.isTemporary() ? ErrorType.TRACKING : ErrorType.MISSING_MODEL;
         return new FlowCutException(type, uri + ": " + cause.getMessage(), cause);
-    }
-
-    /** The version that a model's folder is a copy of; empty when it did not come from the registry. */
-    static Optional<ModelVersion> versionIn(FileSystem files, Location folder) {
-        Location file = folder.resolve(VERSION_FILE);
-        return files.read(file).map(content -> {
-            try {
-                return Json.COMPACT.readValue(content, ModelVersion.class);
-            } catch (IOException e) {
-                throw FlowCutException.storage(file, "is damaged; remove its folder", e);
-            }
-        });
     }
 }

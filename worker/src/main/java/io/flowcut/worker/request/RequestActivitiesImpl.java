@@ -28,6 +28,7 @@ import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities;
@@ -140,6 +141,16 @@ final class RequestActivitiesImpl implements RequestActivities {
         return UnknownClasses.cover(fetched, log::info).pipeline();
     }
 
+    /** The same for the model that a training starts from. */
+    TrainingConfig withModel(TrainingConfig given, String output) {
+        JobOutput.of(output).checkStart(given.network());
+        RegisteredModels registry = new RegisteredModels(environment);
+        return registry.resolve(
+                        Settings.with(FlowCutConfig.DEFAULT, Map.of("training", given)),
+                        model -> registry.fetch(model, storage))
+                .training();
+    }
+
     private static boolean knowsAttributes() {
         return new ServiceSetup(Activity.getExecutionContext().getWorkflowClient()).searchAttributesRegistered();
     }
@@ -226,8 +237,10 @@ final class RequestActivitiesImpl implements RequestActivities {
             new RunTracking(environment).artifactTrouble().ifPresent(log::warn);
             String name = asked.name().orElseGet(output::name);
             String dataset = place(asked.dataset()).uri();
-            TrainingConfig config = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
-                    .training();
+            TrainingConfig config = withModel(
+                    ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
+                            .training(),
+                    output.uri());
             return asJob(
                     output,
                     () -> new TrainingRequest(

@@ -111,7 +111,13 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         String model = uri(root.resolve(SelfTrainStage.TRAIN.folder()));
         boolean attributes = first.request().searchAttributes();
         TrainingRequest training = new TrainingRequest(
-                name, dataset, model, config.training(), request.registerAs(), attributes, Optional.empty());
+                name,
+                dataset,
+                model,
+                requests.withModel(config.training(), model),
+                request.registerAs(),
+                attributes,
+                Optional.empty());
         PipelineConfig prediction = prediction(layout.inherited(), root);
 
         String key = runKey(job, layout, training);

@@ -6,7 +6,9 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
+import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
@@ -88,6 +90,18 @@ public record JobOutput(Location place) {
                         || RunManifest.all(storage.artifacts()).stream()
                                 .anyMatch(run -> owner.equals(WorkflowIds.dataset(
                                         one.to(run.name(), of(run.output()).uri())))));
+    }
+
+    /** Refuses a training into this folder that would write over the default model which it starts from, and so could not be resumed or repeated. */
+    public void checkStart(NetworkConfig network) {
+        String weights = network.weights();
+        boolean isFolder = weights.contains("/") && !weights.startsWith(ModelVersion.SCHEME);
+        if (network.onDinov2()
+                && isFolder
+                && Location.of(weights).uri().equals(place.resolve("model").uri())) {
+            throw FlowCutException.config("network.weights: " + weights
+                    + ": the training would replace the model that it starts from; choose another output");
+        }
     }
 
     /** From now on the folder is that of a job. */

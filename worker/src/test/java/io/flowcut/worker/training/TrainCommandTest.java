@@ -283,4 +283,28 @@ class TrainCommandTest {
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).contains("no dataset.json there");
     }
+
+    @Test
+    void aTrainingThatStartsFromARegisteredModelIsLinkedToItsRunAndMayNotReplaceItsStart() throws Exception {
+        lastLine(run("first", mlflow.uri(), new FakeTraining(), train("first", "weekly")));
+        String earlier = readBack("first", "weekly").at("/champion/run").asText();
+        byte[] weights = weights("first");
+
+        lastLine(run(
+                "second",
+                mlflow.uri(),
+                new FakeTraining(),
+                train("second", "weekly", "--set=network.weights=models:/weekly/1")));
+        Run refused = run(
+                "third",
+                mlflow.uri(),
+                new FakeTraining(),
+                train("first", "weekly", "--set=network.weights=" + folder.resolve("first/model")));
+
+        JsonNode tags = readBack("second", "weekly").at("/runs/0/tags");
+        assertThat(tags.get("flowcut.model").asText()).isEqualTo("models:/weekly/1");
+        assertThat(tags.toString()).contains(earlier);
+        assertThat(refused.err()).contains("would replace the model that it starts from");
+        assertThat(weights("first")).isEqualTo(weights);
+    }
 }

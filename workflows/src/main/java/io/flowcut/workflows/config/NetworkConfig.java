@@ -33,7 +33,7 @@ public record NetworkConfig(
         @Setting(
                 value =
                         "weights of the backbone, or of a whole Mask2Former: a name in the model cache or on the hub, or a model folder; empty = the"
-                                + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone; for scene, an earlier model to start from",
+                                + " DINOv2 that ships with FlowCut, or random weights for a convolutional backbone; for dinov2 and scene also an earlier model to start from, by its folder or as models:/NAME@ALIAS",
                 form = Settings.Form.MODEL_OR_EMPTY)
         String weights,
 

@@ -8,13 +8,13 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
-import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.scene.SceneCrops.Crop;
 import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.models.trained.ModelDescription;
@@ -22,13 +22,12 @@ import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
-import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -57,7 +56,7 @@ final class SceneLearner implements Learner {
     private final TrainingConfig config;
     private final ClipSource clips;
     private final ModelRuntime runtime;
-    private final Map<String, Tensor> earlier;
+    private final Optional<EarlierModel> earlier;
     private final List<WholeFrame> frames;
     private final List<SceneImage> labelled;
     private final Supplier<List<SceneImage>> unlabelled;
@@ -81,9 +80,9 @@ final class SceneLearner implements Learner {
 
     /**
      * @param runtime closed with this
-     * @param earlier the weights of the model to start from; none for random ones
+     * @param earlier the model to start from; empty for random weights
      */
-    SceneLearner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Map<String, Tensor> earlier) {
+    SceneLearner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Optional<EarlierModel> earlier) {
         this.config = config;
         this.clips = clips;
         this.runtime = runtime;
@@ -114,19 +113,11 @@ final class SceneLearner implements Learner {
         restoreThreads = Engines.useOneThread();
         networks.start(manager, config.loop().seed());
         networks.teacher.weights().values().forEach(weight -> weight.freeze(true));
-        if (!earlier.isEmpty()) {
+        if (earlier.isPresent()) {
             Map<String, NDArray> arrays = networks.student.arrays();
             // The classes may have changed, and their one layer is soon learned again.
             arrays.keySet().removeIf(name -> name.startsWith(SceneNetwork.CLASSES));
-            arrays.forEach((name, array) -> {
-                Tensor values = earlier.get(Pair.STUDENT + "." + name);
-                if (values == null
-                        || !Arrays.equals(values.shape(), array.getShape().getShape())) {
-                    throw FlowCutException.badInput(
-                            "network.weights: " + config.network().weights(), "the weights " + name + " do not fit");
-                }
-                EngineArrays.set(array, values);
-            });
+            arrays.forEach((name, array) -> earlier.get().copy(Pair.STUDENT + "." + name, array));
         }
         return networks;
     }

@@ -8,6 +8,7 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
 import io.flowcut.activities.models.trained.Learner;
@@ -16,6 +17,7 @@ import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The default trained model as an architecture. */
 public final class Solo implements Trainable {
@@ -27,11 +29,21 @@ public final class Solo implements Trainable {
 
     @Override
     public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
-        String weights = config.network().weights();
+        Optional<EarlierModel> earlier = earlier(config.network().weights(), runtime.cache(), storage.files());
+        // A head fits only the backbone that it has learned on.
+        String weights = earlier.map(model -> model.description().network())
+                .orElse(config.network())
+                .weights();
         FrozenBackbone backbone = weights.isEmpty()
                 ? FrozenBackbone.shipped()
                 : FrozenBackbone.of(folder(weights, runtime.cache()), runtime.engines());
-        return new SoloLearner(config, clips, backbone, runtime, storage.scratch());
+        return new SoloLearner(config, clips, backbone, earlier, runtime, storage.scratch());
+    }
+
+    private static Optional<EarlierModel> earlier(String weights, ModelCache cache, FileSystem files) {
+        return Optional.of(weights)
+                .filter(name -> EarlierModel.exists(name, cache, files))
+                .map(name -> EarlierModel.read(name, NetworkConfig.DINOV2, cache, files));
     }
 
     /** @param weights a name in the model cache, a model folder, or the hub's name of a model that was added */
@@ -43,7 +55,9 @@ public final class Solo implements Trainable {
 
     @Override
     public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
-        return folder(weights, cache).digest();
+        return earlier(weights, cache, files)
+                .map(EarlierModel::digest)
+                .orElseGet(() -> folder(weights, cache).digest());
     }
 
     @Override

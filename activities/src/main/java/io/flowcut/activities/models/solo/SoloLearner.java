@@ -20,16 +20,19 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,6 +50,7 @@ public final class SoloLearner implements Learner {
     private final NetworkConfig inference;
     private final List<String> classes;
     private final FrozenBackbone backbone;
+    private final Optional<EarlierModel> earlier;
     private final ModelRuntime runtime;
     private final EchoedSamples samples;
     private final SoloHead head;
@@ -56,12 +60,22 @@ public final class SoloLearner implements Learner {
 
     /** @param runtime closed with this */
     public SoloLearner(
-            TrainingConfig config, ClipSource clips, FrozenBackbone backbone, ModelRuntime runtime, Scratch scratch) {
-        network = config.network();
+            TrainingConfig config,
+            ClipSource clips,
+            FrozenBackbone backbone,
+            Optional<EarlierModel> earlier,
+            ModelRuntime runtime,
+            Scratch scratch) {
+        // The description names the backbone, so that the next training needs only the model that this one writes.
+        network = earlier.map(model -> Settings.with(
+                        config.network(),
+                        Map.of("weights", model.description().network().weights())))
+                .orElse(config.network());
+        this.earlier = earlier;
         loop = config.loop();
         this.backbone = backbone;
         this.runtime = runtime;
-        inference = clips.inference(network);
+        inference = Settings.with(clips.inference(network), Map.of("weights", network.weights()));
         classes = clips.classes();
         samples = new EchoedSamples(clips, this::tokens, backbone.digest(), scratch);
         head = new SoloHead(network, backbone.width(), classes.size());
@@ -84,7 +98,15 @@ public final class SoloLearner implements Learner {
     @Override
     public Layer start(NDManager manager) {
         head.start(manager, loop.seed());
-        if (pretrained()) {
+        if (earlier.isPresent()) {
+            head.arrays().forEach((name, array) -> {
+                if (name.startsWith(SoloHead.CLASSES)) {
+                    earlier.get().copyClasses(name, array, classes);
+                } else {
+                    earlier.get().copy(name, array);
+                }
+            });
+        } else if (pretrained()) {
             Map<String, NDArray> arrays = head.arrays();
             arrays.keySet().removeIf(name -> name.startsWith(SoloHead.CLASSES));
             try (WorkFolder folder = new WorkFolder()) {
@@ -95,6 +117,9 @@ public final class SoloLearner implements Learner {
     }
 
     private String shippedWeights() {
+        if (earlier.isPresent()) {
+            return earlier.get().description().initialWeights();
+        }
         String ofBackbone = network.weights().isEmpty() ? ShippedModel.OBJECTNESS.provenance() : "";
         return pretrained() ? ofBackbone + " " + ShippedModel.INSTANCES.provenance() : ofBackbone;
     }
@@ -116,7 +141,9 @@ public final class SoloLearner implements Learner {
         NDArray images = pixels.toType(DataType.FLOAT32, false).divi(255).transpose(0, 3, 1, 2);
         NDList each = new NDList(ComputedList.of(batch, sample -> manager.create(sample.tokens())));
         NDArray tokens = NDArrays.stack(each).reshape(batch.size(), -1, backbone.width());
-        boolean trusted = pretrained() || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
+        boolean trusted = earlier.isPresent()
+                || pretrained()
+                || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
         return SoloLoss.of(head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
     }
 

@@ -36,9 +36,9 @@ final class BoxRefinement implements FurtherFrames.Subject {
 
     private static final int FEWEST_CROPS = 2;
     /** The share of the budget up to which further frames are segmented. They gain little here, and finding a crowd has taken longer. */
-private static final double FURTHER = 0.8;
+    private static final double FURTHER = 0.8;
 
-private static final int SAMPLES = 3;
+    private static final int SAMPLES = 3;
 
     private final Budget segmenter;
     private final Shot shot;

@@ -32,9 +32,13 @@ final class Budget implements Segmenter {
     }
 
     /** Full quality has no limit. */
-    boolean isSpent() { return isSpent(1); }
+    boolean isSpent() {
+        return isSpent(1);
+    }
 
-boolean isSpent(double share) { return quality() == SamQuality.FAST && spent.get() >= share * allowed; }
+    boolean isSpent(double share) {
+        return quality() == SamQuality.FAST && spent.get() >= share * allowed;
+    }
 
     private void count(Crop crop, int cost) {
         spent.addAndGet(cost + (encoded.add(crop) ? ENCODING : 0));

@@ -1,6 +1,5 @@
 package io.flowcut.activities.segment.sam;
 
-import java.util.function.BooleanSupplier;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 
 /** Spends what is left of a budget on frames between the key frames, first where interpolation would lose most. */
 final class FurtherFrames {

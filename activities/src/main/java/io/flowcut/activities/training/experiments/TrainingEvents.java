@@ -177,6 +177,8 @@ record TrainingEvents(
                 Map.of(OutputOutbox.COMMAND_TAG, "flowcut assemble", OutputOutbox.DIGEST_TAG, data.digest());
         OutputOutbox.lastRun(files, Location.of(data.uri()), tags)
                 .ifPresent(assembly -> outbox.append(key(), new RunsLinked("dataset", List.of(assembly))));
+        ModelOrigin.events(files, request.training().config().network().weights())
+                .forEach(event -> outbox.append(key(), event));
     }
 
     /** Returns the key of the round's run. */

@@ -26,15 +26,15 @@ public final class KeyFrames {
     private static final double MEMORY = 0.75;
 
     /**
- * Something is too fast to skip a frame if it covers or uncovers a whole square of 3 x 3 pixels in an image of this length, by so many grey levels.
- * The flow would not find it in the next key frame.
- */
-private static final int SMALL_SIDE = 96;
+     * Something is too fast to skip a frame if it covers or uncovers a whole square of 3 x 3 pixels in an image of this length, by so many grey levels.
+     * The flow would not find it in the next key frame.
+     */
+    private static final int SMALL_SIDE = 96;
 
-private static final int COVERED = 25;
+    private static final int COVERED = 25;
 
-private @Nullable Grey last;
-private @Nullable Grey lastSmall;
+    private @Nullable Grey last;
+    private @Nullable Grey lastSmall;
     private double recentChange;
 
     /** Takes the next frame, and says whether a cut or a very fast motion may lie before it. */
@@ -42,27 +42,31 @@ private @Nullable Grey lastSmall;
         double change = last == null ? 0 : frame.difference(last);
         boolean jump = last == null || change > Math.max(JUMP, SUDDEN * recentChange);
         Grey small = frame.within(SMALL_SIDE);
-jump |= lastSmall != null && (hasBrighterSquare(small, lastSmall) || hasBrighterSquare(lastSmall, small));
-lastSmall = small;
-last = frame;
+        jump |= lastSmall != null && (hasBrighterSquare(small, lastSmall) || hasBrighterSquare(lastSmall, small));
+        lastSmall = small;
+        last = frame;
         recentChange = Math.max(change, MEMORY * recentChange);
         return jump;
     }
 
     private static boolean hasBrighterSquare(Grey one, Grey other) {
-for (int top = 0; top + 3 <= one.height(); top++) {
-int columns = 0;
-for (int x = 0; x < one.width(); x++) {
-boolean brighter = true;
-for (int y = top; brighter && y < top + 3; y++) { brighter = one.at(x, y) - other.at(x, y) >= COVERED; }
-columns = brighter ? columns + 1 : 0;
-if (columns == 3) { return true; }
-}
-}
-return false;
-}
+        for (int top = 0; top + 3 <= one.height(); top++) {
+            int columns = 0;
+            for (int x = 0; x < one.width(); x++) {
+                boolean brighter = true;
+                for (int y = top; brighter && y < top + 3; y++) {
+                    brighter = one.at(x, y) - other.at(x, y) >= COVERED;
+                }
+                columns = brighter ? columns + 1 : 0;
+                if (columns == 3) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
 
-/**
+    /**
      * The key frames, ascending; all frames where skipping some would not pay. No mask is interpolated across a jump or a pause.
      *
      * @param seconds the time of each frame

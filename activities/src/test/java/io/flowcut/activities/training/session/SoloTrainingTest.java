@@ -13,9 +13,11 @@ import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.FrozenBackbone;
+import io.flowcut.activities.models.solo.Solo;
 import io.flowcut.activities.models.solo.SoloLearner;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.TrainedModels;
@@ -40,6 +42,7 @@ import io.flowcut.activities.training.rounds.ValidationSamples;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.RoundsConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,6 +50,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +86,7 @@ class SoloTrainingTest {
                                 config,
                                 clips,
                                 FrozenBackbone.shipped(),
+                                Optional.empty(),
                                 runtime,
                                 new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
                         TinyTraining.manager(),
@@ -186,5 +192,44 @@ class SoloTrainingTest {
                 new TrainedModels(Runtimes.CPU, Architectures.TRAINABLE, Runtimes.OBJECTNESS, storage.files());
         assertThatThrownBy(() -> models.find(folder.resolve("copy").toString()).open())
                 .hasMessageContaining("no model.onnx; copy the whole folder");
+    }
+
+    @Test
+    @Tag("slow")
+    void aTrainingStartsFromAnEarlierModelWhoseClassesKeepTheirWeightsInAnotherOrder() throws IOException {
+        train(1, "scratch", session -> {
+            advance(session, 1);
+            session.exportModel(folder.resolve("first"));
+        });
+        String more = RedBoxes.local(folder.resolve("more"), storage, FRAMES, 2)
+                .named("new", "red")
+                .write(2)
+                .uri();
+        TrainingConfig usual = Configs.dinov2(RedBoxes.HEIGHT, RedBoxes.WIDTH, 1);
+        NetworkConfig network = Settings.with(
+                usual.network(), Map.of("weights", folder.resolve("first").toString()));
+        TrainingConfig config = Settings.with(usual, Map.of("network", network));
+
+        ModelRuntime runtime = new ModelRuntime(new ModelCache(folder), "cpu", 1);
+        try (ClipSource clips = DatasetClips.open(more, config, storage, Runtimes.OBJECTNESS);
+                DjlTrainingSession session = new DjlTrainingSession(
+                        config.loop(),
+                        new Solo().learner(config, clips, runtime, storage),
+                        TinyTraining.manager(),
+                        type)) {
+            session.exportModel(folder.resolve("second"));
+        }
+
+        EarlierModel first = EarlierModel.read("first", NetworkConfig.DINOV2, new ModelCache(folder), storage.files());
+        EarlierModel second =
+                EarlierModel.read("second", NetworkConfig.DINOV2, new ModelCache(folder), storage.files());
+        assertThat(second.description().classes()).containsExactly("new", "red");
+        assertThat(second.description().network().weights())
+                .as("the shipped backbone")
+                .isEmpty();
+        assertThat(second.weights().get("kernel.weight").values())
+                .isEqualTo(first.weights().get("kernel.weight").values());
+        assertThat(second.weights().get("classes.weight").item(1).values())
+                .isEqualTo(first.weights().get("classes.weight").item(0).values());
     }
 }
