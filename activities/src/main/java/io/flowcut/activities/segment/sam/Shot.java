@@ -1,6 +1,5 @@
 package io.flowcut.activities.segment.sam;
 
-import com.google.common.collect.Streams;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.image.FrameSize;
@@ -63,8 +62,9 @@ public record Shot(ShotTracks given, FrameSize size, List<Motion> motions, Map<I
      * @param segmented its masks in some frames; empty ones where SAM does not see it
      */
     NavigableMap<Integer, Rle> interpolate(NavigableMap<Integer, Rle> segmented) {
-        List<TrackMask> seen = Streams.mapWithIndex(
-                        segmented.values().stream(), (mask, key) -> new TrackMask((int) key, mask, 1))
+        List<Rle> masks = List.copyOf(segmented.values());
+        List<TrackMask> seen = IntStream.range(0, masks.size())
+                .mapToObj(key -> new TrackMask(key, masks.get(key), 1))
                 .filter(mask -> mask.mask().area() > 0)
                 .map(mask -> mask.with(Specks.withoutPinholes(mask.mask())))
                 .toList();
