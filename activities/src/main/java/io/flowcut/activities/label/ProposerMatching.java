@@ -133,6 +133,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         shots,
                         method.config().matching(),
                         method.proposers() + " " + TrackCombination.VERSION
+                                + (method.config().instances().alwaysTiled() ? " in a crowd" : "")
                                 + revision.map(Role.Revision::identity).orElse(""),
                         (found, spill) -> {
                             List<Track> tracks = found.isEmpty() ? List.of() : combine(found, proposers, method, spill);
@@ -190,7 +191,8 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                             ? TrackCombination.Masks.WEAK
                             : TrackCombination.Masks.STRONG;
             tracks = stronger.role() instanceof Role.NeedsEvidence
-                    ? new TrackSelection(all.get(i), spill, alive).process(weak, some -> objectness(some, alive))
+                    ? new TrackSelection(all.get(i), method.config().instances().alwaysTiled(), spill, alive)
+                            .process(weak, some -> objectness(some, alive))
                     : new TrackCombination(all.get(i), weak, preferred).process(spill, alive);
         }
         return Lineage.carry(tracks, all);

@@ -32,13 +32,21 @@ public final class TrackSelection {
     /** Fewer masks of such a track are a flicker beside the instances. */
     private static final int FEWEST_LEFT = 12;
 
+    /** The factor of a further instance's worth in a known crowd, where even a track with a very high score may be a group. */
+    private static final double IN_KNOWN_CROWD = 3;
+
+    private final double prior;
     private final List<Track> instances;
     private final MasksByFrame<Track> instanceMasks;
     private final MaskSpill spill;
     private final Runnable alive;
 
-    /** @param alive run for each mask */
-    public TrackSelection(List<Track> instances, MaskSpill spill, Runnable alive) {
+    /**
+     * @param knownCrowd whether the user has said that the video shows a crowd
+     * @param alive run for each mask
+     */
+    public TrackSelection(List<Track> instances, boolean knownCrowd, MaskSpill spill, Runnable alive) {
+        prior = knownCrowd ? IN_KNOWN_CROWD : 1;
         this.instances = instances.stream()
                 .filter(track -> track.score() >= WEAKEST || isSmall(track))
                 .toList();
@@ -85,9 +93,14 @@ public final class TrackSelection {
             }
             alive.run();
         }
-        return shares.entrySet().stream()
-                .mapToDouble(one -> worth(instances.get(one.getKey()), one.getValue()))
-                .sum();
+        double all = 0;
+        double best = 0;
+        for (Map.Entry<Integer, Double> one : shares.entrySet()) {
+            double own = worth(instances.get(one.getKey()), one.getValue());
+            all += own;
+            best = Math.max(best, own);
+        }
+        return best + prior * (all - best);
     }
 
     /** The masks of a track of which the instances cover no more than a share. */

@@ -31,7 +31,7 @@ class TrackSelectionTest {
     }
 
     private static List<Track> select(Track moving, double objectness, Track... instances) {
-        return new TrackSelection(List.of(instances), MaskSpill.temporary(), () -> {})
+        return new TrackSelection(List.of(instances), false, MaskSpill.temporary(), () -> {})
                 .process(List.of(moving), tracks -> new double[] {objectness});
     }
 
