@@ -1,4 +1,5 @@
 package io.flowcut.worker.cli;
+import io.flowcut.mlflow.ModelVersion;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
@@ -111,14 +112,21 @@ abstract class BaseCommand implements Callable<Integer> {
     /** The same for a configuration that is loaded already. */
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
-        FlowCutConfig fetched = registry.resolve(given, model -> {
-            terminal().say("model: " + model.uri());
-            try (Storage storage = new Storage(store.apply(given.storage()))) {
-                return registry.fetch(model, storage);
-            }
-        });
-        return UnknownClasses.cover(fetched, this::note);
-    }
+        return UnknownClasses.cover(registry.forLabelling(given, model -> fetch(registry, model, store.apply(given.storage()))), this::note);
+}
+
+/** The same for the model that a training starts from. */
+final FlowCutConfig withInitialWeights(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
+RegisteredModels registry = new RegisteredModels(environment());
+return registry.forTraining(given, model -> fetch(registry, model, store.apply(given.storage())));
+}
+
+private String fetch(RegisteredModels registry, ModelVersion model, StorageOptions store) {
+terminal().say("model: " + model.uri());
+try (Storage storage = new Storage(store)) {
+return registry.fetch(model, storage);
+}
+}
 
     final LabelReporter reporter(OutputOptions output) {
         return new LabelReporter(terminal(), output);

@@ -1,4 +1,7 @@
 package io.flowcut.worker.cli;
+import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.activities.base.storage.StorageOptions;
+import java.util.function.Function;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -99,7 +102,8 @@ final class SelfTrainCommand extends BaseCommand {
         RegisteredModels.checkName("--register", model);
         var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
-        FlowCutConfig loaded = withModel(given, storage -> detach ? storage.shared() : Job.store(storage, out));
+        Function<StorageConfig, StorageOptions> store = storage -> detach ? storage.shared() : Job.store(storage, out);
+FlowCutConfig loaded = withInitialWeights(withModel(given, store), store);
         require(
                 !loaded.pipeline().prompts().learn(),
                 "--learn-from: flowcut label takes this option, and trains a model too");

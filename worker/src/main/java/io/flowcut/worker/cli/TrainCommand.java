@@ -93,11 +93,7 @@ final class TrainCommand extends BaseCommand {
                 environment(), preset.settings(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());
-        // A training labels nothing, so the models that a shared configuration names for that are not fetched.
-        FlowCutConfig settings = withModel(
-                        given.with(PipelineConfig.DEFAULT),
-                        storage -> detach ? storage.shared() : Job.store(storage, out))
-                .with(given.pipeline());
+        FlowCutConfig settings = withInitialWeights(given, storage -> detach ? storage.shared() : Job.store(storage, out));
         Location folder = Location.of(JobOutput.of(out).uri());
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);

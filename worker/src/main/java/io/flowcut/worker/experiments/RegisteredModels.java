@@ -37,18 +37,23 @@ public final class RegisteredModels {
     }
 
     /**
-     * The settings with a folder in place of a model of the registry, if they name one.
+     * The settings with a folder in place of a model of the registry, if they name one to label with.
      *
      * @param fetch is given the version that they name now, and returns its folder
      * @throws FlowCutException when there is no such version, or the server does not answer
      */
-    public FlowCutConfig resolve(FlowCutConfig given, Function<ModelVersion, String> fetch) {
+    public FlowCutConfig forLabelling(FlowCutConfig given, Function<ModelVersion, String> fetch) {
         PipelineConfig config = given.pipeline();
         boolean detector = config.detector().named();
         String uri = detector ? config.detector().model() : config.prediction().model();
         FlowCutConfig labelling = resolve(given, detector ? "detector.model" : "prediction.model", uri, fetch);
-        return resolve(labelling, "network.weights", given.training().network().weights(), fetch);
-    }
+        return config.prompts().learn() ? forTraining(labelling, fetch) : labelling;
+}
+
+/** The same for the model that a training starts from. */
+public FlowCutConfig forTraining(FlowCutConfig given, Function<ModelVersion, String> fetch) {
+return resolve(given, "network.weights", given.training().network().weights(), fetch);
+}
 
     private FlowCutConfig resolve(FlowCutConfig given, String key, String uri, Function<ModelVersion, String> fetch) {
         if (!uri.startsWith(ModelVersion.SCHEME)) {

@@ -137,7 +137,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */
     private PipelineConfig withModel(PipelineConfig given) {
         RegisteredModels registry = new RegisteredModels(environment);
-        FlowCutConfig fetched = registry.resolve(worker.with(given), model -> registry.fetch(model, storage));
+        FlowCutConfig fetched = registry.forLabelling(worker.with(given), model -> registry.fetch(model, storage));
         return UnknownClasses.cover(fetched, log::info).pipeline();
     }
 
@@ -145,7 +145,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     TrainingConfig withModel(TrainingConfig given, String output) {
         JobOutput.of(output).checkStart(given.network());
         RegisteredModels registry = new RegisteredModels(environment);
-        return registry.resolve(
+        return registry.forTraining(
                         Settings.with(FlowCutConfig.DEFAULT, Map.of("training", given)),
                         model -> registry.fetch(model, storage))
                 .training();

@@ -84,10 +84,10 @@ final class ShotTracker {
             Concurrently.run(
                     () -> follow(object, keys.tailSet(first.frame(), false)),
                     () -> follow(object, keys.headSet(first.frame(), false).descendingSet()));
-            if (!object.isPartOf(found)
-                    && score(object) >= MatchingConfig.DEFAULT.minTrackScore()
+            double score = score(object);
+if (!object.isPartOf(found) && score >= MatchingConfig.DEFAULT.minTrackScore()
                     && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
-                found.add(new TrackedObject(prompt, first, object.masks(), score(object)));
+                found.add(new TrackedObject(prompt, first, object.masks(), score));
             }
             prompts.replaceAll(one -> one.without(object));
             // A prompt that is nearly as it was would give the same object again.
@@ -131,7 +131,7 @@ final class ShotTracker {
         }
     }
 
-    /** An object between its key frames, where SAM remembers its masks on both sides. */
+    /** An object between its key frames, where SAM remembers its reliable masks on both sides. */
     private final class Between implements FurtherFrames.Subject {
         private final TrackedObject object;
 
@@ -151,7 +151,8 @@ final class ShotTracker {
                     .toList();
             Box expected =
                     Rle.union(around.stream().map(SamMask::mask).toList()).box();
-            object.add(follower(object).in(crops.of(frame, expected), around));
+            List<SamMask> remembered = around.stream().filter(SamMask::isReliable).toList();
+object.add(follower(object).in(crops.of(frame, expected), remembered));
         }
     }
 
