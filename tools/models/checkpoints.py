@@ -1,9 +1,9 @@
 """Weights that lie on disk: the formats in which DINO's and RAFT's authors publish them."""
-import argparse
 import hashlib
 import re
 from pathlib import Path
 
+import pickled_weights
 import torch
 
 
@@ -35,9 +35,7 @@ def read(path: Path, whole: bool = False) -> dict[str, torch.Tensor]:
             from safetensors.torch import load_file
             content = load_file(path)
         else:
-            # Full DINO checkpoints carry their arguments; nothing else than tensors and these is unpickled.
-            with torch.serialization.safe_globals([argparse.Namespace]):
-                content = torch.load(path, map_location="cpu", weights_only=True)
+            content = pickled_weights.load(path)
     except Exception as error:
         raise BadCheckpoint(f"{path}: not a checkpoint: {str(error).strip().splitlines()[0]}") from error
     for key in ("teacher", "model", "state_dict"):
