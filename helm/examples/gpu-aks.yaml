@@ -1,5 +1,5 @@
 # CPU workers and spot GPUs on AKS, scaled by the backlog. Blob Storage does not speak S3, so the store is a server that does.
-# shared-disk.yaml shows a disk in its place.
+# shared-disk.yaml shows a disk in its place. Install a node termination handler too, since AKS does not reliably pass a spot notice on.
 s3:
   existingSecret: flowcut-s3
 config:

@@ -1,5 +1,5 @@
 # CPU workers and spot GPUs on EKS with Karpenter, scaled by the backlog. Karpenter passes a spot notice on only if it has an
-# interruption queue. Give the GPUs' NodePool `consolidationPolicy: WhenEmpty`, so that it does not move busy workers.
+# interruption queue. Apply ../karpenter/nodes.yaml first: no worker fits the disk of Karpenter's default nodes.
 serviceAccount:
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/flowcut

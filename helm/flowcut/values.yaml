@@ -172,6 +172,7 @@ networkPolicy:
   metricsFrom:
     - namespaceSelector: {}
   egressPorts: [443, 9000, 5000, 4317, 4318]
+  awsIdentity: ""
   extraIngress: []
   extraEgress: []
 

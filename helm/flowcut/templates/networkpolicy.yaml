@@ -36,6 +36,17 @@ spec:
         - port: {{ . }}
           protocol: TCP
         {{- end }}
+    {{- $credentials := dict "podIdentity" (list "169.254.170.23/32" "fd00:ec2::23/128") "instanceRole" (list "169.254.169.254/32" "fd00:ec2::254/128") }}
+    {{- with get $credentials (.Values.networkPolicy.awsIdentity | default "") }}
+    - ports:
+        - port: 80
+          protocol: TCP
+      to:
+        {{- range . }}
+        - ipBlock:
+            cidr: {{ . | quote }}
+        {{- end }}
+    {{- end }}
     {{- with .Values.networkPolicy.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
