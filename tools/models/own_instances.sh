@@ -40,6 +40,6 @@ EOF
 
 "$here/flowcut" label "$out"/clips/*/ --out "$out/labels" -q --set instances.coarseOnly=true
 "$here/flowcut" dataset assemble "$out/labels" --out "$out/dataset" --set assembly.valShare=0
-"$here/flowcut" train --data "$out/dataset" --out "$out/training" \
+"$here/flowcut" train --data "$out/dataset" --out "$out/training" --set training.recipe=0 \
     --set network.head=random --set network.width=512 --set network.height=288
 "$python" "$here/tools/models/export_shipped.py" --out "$out/weights/model" instances "$out/training/model"

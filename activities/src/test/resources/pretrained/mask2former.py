@@ -6,6 +6,7 @@ checkpoint.pth has the weights in detectron2's layout, and resnet/ has the backb
 import re
 import sys
 from pathlib import Path
+from unittest import mock
 
 import torch
 import transformers
@@ -58,7 +59,7 @@ def randomise(model):
     for name, value in model.state_dict().items():
         if value.dim() == 2:
             value.normal_(0, 1 if "embed." in name or "queries" in name else value.shape[1] ** -0.5)
-        elif value.dim() == 1:
+        elif value.dim() == 1 and not name.startswith("criterion"):
             value.add_(0.2 * torch.rand_like(value) - 0.1)
 
 
@@ -69,11 +70,44 @@ def with_time(_module, _inputs, positions):
     return positions + torch.where(channel % 2 == 0, angle.sin(), angle.cos())[:, None, None]
 
 
+def with_loss(model, frame):
+    """The loss of two objects, the random points that it drew, and the gradients of weights from all parts."""
+    truth = torch.zeros(2, 64, 96)
+    truth[0, 8:30, 10:40] = truth[1, 34:60, 50:70] = 1
+    drawn, rand = [], torch.rand
+
+    def recording(*shape, **options):
+        values = rand(*shape, **options)
+        if values.dim() == 3:
+            drawn.append(values.flatten())
+        return values
+
+    with torch.enable_grad(), mock.patch("torch.rand", recording):
+        loss = model(frame, mask_labels=[truth], class_labels=[torch.zeros(2, dtype=torch.long)]).loss
+        loss.backward()
+    pixels = model.model.pixel_level_module
+    weights = {
+        "backbone.conv1.weight": pixels.encoder.embedder.embedder.convolution,
+        "pixels.encoder.layer0.sampling_offsets.weight": pixels.decoder.encoder.layers[0].self_attn.sampling_offsets,
+        "pixels.encoder.layer5.attention_weights.weight": pixels.decoder.encoder.layers[5].self_attn.attention_weights,
+        "pixels.masks.weight": pixels.decoder.mask_projection,
+        "masks.query_feat": model.model.transformer_module.queries_features,
+        "masks.class_embed.weight": model.class_predictor,
+    }
+    gradients = {name: layer.weight.grad for name, layer in weights.items()}
+    # FlowCut has the levels of each head in the opposite order.
+    for name in [name for name in gradients if ".encoder." in name]:
+        gradients[name] = gradients[name].reshape(8, 3, -1).flip(1).reshape(-1, 256)
+    # A layer draws three times, and transformers begins with the last layer.
+    points = torch.cat(drawn[3:] + drawn[:3])
+    return {"truth": truth, "points": points, "loss": loss.reshape(1)} | gradients
+
+
 out = Path(sys.argv[1])
 torch.manual_seed(1)
 torch.set_grad_enabled(False)
 resnet = transformers.ResNetConfig(out_features=[f"stage{i}" for i in range(1, 5)])
-config = transformers.Mask2FormerConfig(backbone_config=resnet, num_labels=1)
+config = transformers.Mask2FormerConfig(backbone_config=resnet, num_labels=1, train_num_points=256)
 network = transformers.Mask2FormerForUniversalSegmentation(config).eval()
 randomise(network)
 torch.save(in_detectron2(network), out / "checkpoint.pth")
@@ -85,5 +119,7 @@ classifier.save_pretrained(out / "resnet")
 network.model.transformer_module.position_embedder.register_forward_hook(with_time)
 image = torch.randn(1, 3, 64, 96)
 found = network(image)
-arrays = {"image": image, "classes": found.class_queries_logits, "masks": found.masks_queries_logits}
+arrays = {"image": image, "classes": found.class_queries_logits, "masks": found.masks_queries_logits} | with_loss(
+    network, image
+)
 save_file({name: value.contiguous() for name, value in arrays.items()}, out / "expected.safetensors")

@@ -12,8 +12,8 @@ features:
   size: fit294            # ours: 21x37 tokens of a 16:9 frame
   flowImage: false        # ours: motion against the camera gives far better cuts than DINOv2's features of the flow
 ncut:
-  alpha: 0.7              # related: LOCATE
-  tau: 0.3                # ours: chosen on DAVIS-2016's training clips
+  alpha: 0.5              # ours: chosen on DAVIS-2016's training clips
+  tau: 0.65               # ours: chosen on DAVIS-2016's training clips
   maxMasks: 3             # related: MaskCut
 crf:
   enabled: true           # paper

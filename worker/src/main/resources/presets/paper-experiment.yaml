@@ -46,7 +46,7 @@ assembly:
 
 # Stage 3: a video instance segmentation model learns from the segments.
 network:
-  published: true         # paper: VideoMask2Former. Its layers, loss and optimizer are those of train's preset r50
+  published: true         # paper: VideoMask2Former. Its sizes and optimizer are those of train's preset r50
   backbone: resnet50      # paper
   weights: cutler-r50     # related: VideoCutLER starts from CutLER's Mask2Former
   queries: 100            # related: VideoMask2Former
@@ -56,7 +56,7 @@ training:
   steps: 80000            # related: VideoCutLER
   batch: 4                # ours: what passes through one GPU at a time
   accumulation: 4         # related: VideoCutLER's 16 clips a step
-  learningRate: 0.0001    # related: VideoMask2Former
+  learningRate: 0.00002   # related: VideoCutLER
   validationSteps: 0      # ours: no video is held back
   checkpointSteps: 500    # ours
 rounds:

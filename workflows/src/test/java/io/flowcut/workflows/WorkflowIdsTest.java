@@ -8,7 +8,9 @@ import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.NcutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.dataset.DatasetCheckpoint;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.testing.LabellingWorkers;
@@ -30,6 +32,8 @@ class WorkflowIdsTest {
     /** Otherwise a command would start a second job beside the one that the release has begun. */
     @Test
     void jobsHaveTheIdsThatTheLastReleaseGivesThem() {
+        TrainingLoopConfig firstRecipe =
+                Settings.with(TrainingLoopConfig.DEFAULT, Map.of("recipe", 0, "steps", 3000, "batch", 8));
         ArtifactRef manifest = new ArtifactRef("", "", "0".repeat(64), 0);
         assertThat(List.of(
                         WorkflowIds.dataset(new DatasetRequest(
@@ -40,7 +44,7 @@ class WorkflowIdsTest {
                                 "a b",
                                 "file:/in/",
                                 "file:/out/",
-                                TrainingConfig.DEFAULT,
+                                Settings.with(TrainingConfig.DEFAULT, Map.of("loop", firstRecipe)),
                                 Optional.empty(),
                                 false,
                                 Optional.empty())),

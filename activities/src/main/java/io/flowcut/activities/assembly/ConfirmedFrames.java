@@ -20,8 +20,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -150,9 +152,11 @@ final class ConfirmedFrames {
 
     private Window window(int[] frames) {
         Map<Integer, List<TrackMask>> masks = new TreeMap<>();
+        Map<Integer, Track> whole = new HashMap<>();
         List<VideoEvidence.Frame> described = new ArrayList<>();
         for (int frame : frames) {
             Sorted sorted = sorter.at(frame);
+            sorted.objects().forEach(seen -> whole.put(seen.track().id(), seen.track()));
             sorted.objects()
                     .forEach(seen -> masks.computeIfAbsent(seen.track().id(), id -> new ArrayList<>())
                             .add(seen.mask()));
@@ -161,7 +165,11 @@ final class ConfirmedFrames {
             heldBack.set(frame);
         }
         List<Track> tracks = new ArrayList<>();
-        masks.forEach((id, own) -> tracks.add(new Track(id, own.get(0).score(), own)));
+        masks.forEach((id, own) -> tracks.add(new Track(
+                id,
+                own.get(0).score(),
+                own,
+                Objects.requireNonNull(whole.get(id)).named())));
         return new Window(described, tracks);
     }
 

@@ -106,7 +106,11 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
     /** What the stages of a scope leave in the store of its frames. */
     Stream<StepKey> results(Scope scope, FrameRange frames) {
         // The first masks are those of several proposers, and an earlier run may have stored only the last one's.
-return stages().stream().filter(stage -> stage.scope() == scope).flatMap(stage -> stage.name().equals(SamStages.FIRST_MASKS) ? stage.results().of(keys, frames).stream() : stage.lastResult(keys, frames).stream());
+        return stages().stream()
+                .filter(stage -> stage.scope() == scope)
+                .flatMap(stage -> stage.name().equals(SamStages.FIRST_MASKS)
+                        ? stage.results().of(keys, frames).stream()
+                        : stage.lastResult(keys, frames).stream());
     }
 
     /** The final masks that begin in a window. */

@@ -2,8 +2,6 @@ package io.flowcut.activities.models;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Floats;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Platform;
 import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.ImagePair;
@@ -254,9 +252,7 @@ public final class Benchmark {
         LongSupplier memory = device.isGpu() ? device::usedMemory : Pointer::physicalBytes;
         // What the network before this one left would hide this one's memory.
         System.gc();
-        if (Platform.isLinux()) {
-            NativeLibrary.getInstance("c").getFunction("malloc_trim").invokeInt(new Object[] {0L});
-        }
+        Engines.releaseHostMemory();
         long before = memory.getAsLong();
         long most = before;
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(

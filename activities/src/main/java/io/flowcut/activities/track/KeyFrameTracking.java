@@ -63,9 +63,9 @@ final class KeyFrameTracking {
     private int tracked;
 
     KeyFrameTracking(MatchingConfig config, TrackingRules rules, ObjectCount count, MaskSpill spill) {
-        this.config = config;
+        this.config = rules.inTrackedFrames(config);
         this.spill = spill;
-        tracker = new Tracker(config, rules, count, spill);
+        tracker = new Tracker(this.config, rules, count, spill);
         this.rules = rules;
         given = new TrackSheet(spill);
     }

@@ -12,10 +12,14 @@ import io.flowcut.workflows.config.MatchingConfig;
 public record TrackingRules(Input input, int scorePower, Parts parts, int count) {
     public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
     public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
+    public static final TrackingRules PROPAGATED = of(Input.PROPAGATED);
     public static final TrackingRules SMALL_OBJECTS = of(Input.SMALL_OBJECTS);
     public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
     public static final TrackingRules BLOBS = of(Input.BLOBS).dividing();
     public static final TrackingRules PROMPTS = of(Input.PROMPTS);
+
+    /** The usual frames from one key frame to the next. */
+    private static final int KEY_FRAME_STEP = 3;
 
     /** What two objects may be where there was one. */
     public enum Parts {
@@ -33,6 +37,8 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
         EVERY_FRAME,
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
+        /** The same with the frames between them too, whose masks come from those key frames and share their mistakes. */
+        PROPAGATED,
         /** The same of objects that the flow has missed or merged, so that their own velocity counts too. */
         SMALL_OBJECTS,
         /** The same from a person, so that none is left out. */
@@ -73,7 +79,7 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
     }
 
     public boolean keyFrames() {
-        return input == Input.KEY_FRAMES || usesVelocity() || prompts() || individuals();
+        return input == Input.KEY_FRAMES || input == Input.PROPAGATED || usesVelocity() || prompts() || individuals();
     }
 
     public boolean individuals() {
@@ -97,5 +103,23 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
         return prompts()
                 ? new MatchingConfig(MatchingConfig.DEFAULT.maxGap(), given.minIou(), given.relinkGap(), 1, 0, 0)
                 : given;
+    }
+
+    /** The gaps and the length of a track are set in key frames. This gives them in the frames that are tracked. */
+    MatchingConfig inTrackedFrames(MatchingConfig given) {
+        int step = input == Input.PROPAGATED ? KEY_FRAME_STEP : 1;
+        int shortest = given.minTrackFrames() == 1 ? 1 : step * given.minTrackFrames();
+        return new MatchingConfig(
+                step * given.maxGap(),
+                given.minIou(),
+                step * given.relinkGap(),
+                shortest,
+                given.minMaskScore(),
+                given.minTrackScore());
+    }
+
+    /** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */
+    int handover() {
+        return input == Input.PROPAGATED ? KEY_FRAME_STEP - 1 : 0;
     }
 }

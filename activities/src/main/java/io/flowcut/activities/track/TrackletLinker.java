@@ -185,7 +185,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
         if (last == null || later.tracklet.hasSettled() || start - last > longestGap()) {
             return 0;
         }
-        Integer next = earlier.whole.ceilingKey(start);
+        Integer next = earlier.whole.ceilingKey(start + rules.handover());
         if (next != null && next <= later.whole.lastKey()) {
             return 0;
         }

@@ -15,6 +15,7 @@ import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.run.StoredFolder;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingActivities;
 import io.flowcut.workflows.training.TrainingActivities.DataRequest;
@@ -34,9 +35,14 @@ public record TrainingActivitiesImpl(
         ArtifactStore store, TrainingBackend backend, DatasetReader datasets, FileSystem outputs, LegLength length)
         implements TrainingActivities {
     /** To be raised when the same model gets other metrics. */
-    private static final int VALIDATION_VERSION = 1;
+    private static final int VALIDATION_VERSION = 2;
 
     private static final String METRICS = "application/vnd.flowcut.validation+json";
+
+    @Override
+    public void checkWeights(NetworkConfig network) {
+        ActivityBoundary.call(progress -> backend.digestOfWeights(network));
+    }
 
     @Override
     public TrainingData openData(DataRequest request) {
@@ -75,7 +81,14 @@ public record TrainingActivitiesImpl(
                 request.model(), model -> backend.validate(model, request.data().uri(), request.config(), alive));
         long now = System.currentTimeMillis();
         Validation timed = new Validation(
-                request.step(), now, found.ap50(), found.ap(), found.segments(), found.samples(), found.score());
+                request.step(),
+                now,
+                found.ap50(),
+                found.ap(),
+                found.segments(),
+                found.samples(),
+                found.score(),
+                found.classes());
         store.link(key, store.put(METRICS, Json.bytes(timed)));
         return timed;
     }

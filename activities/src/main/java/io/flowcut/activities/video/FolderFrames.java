@@ -15,7 +15,7 @@ import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Frames of a folder, each checked against the digest that the probe noted. */
+/** Frames of a folder, or an image in its place, each checked against the digest that the probe noted. */
 public record FolderFrames(
         Storage storage, Location folder, VideoIndex.Folder index, FrameSize size, int longest, ImageDecoder decoder)
         implements FrameSource {
@@ -25,7 +25,10 @@ public record FolderFrames(
     @Override
     public RgbImage read(int number) {
         VideoIndex.Frame frame = index.files().get(number);
-        Location file = folder.resolve(frame.name());
+        boolean singleImage = index.frames() == 1
+                && folder.name().equals(frame.name())
+                && storage.files().isFile(folder);
+        Location file = singleImage ? folder : folder.resolve(frame.name());
         ImageReading reading = Objects.requireNonNullElse(index.reading(), ImageReading.AS_STORED);
         byte[] content = beginningWith(index.page(), file, content(file, frame.sha256()));
         RgbImage image = decoder.decode(file.toString(), content, reading, longest);

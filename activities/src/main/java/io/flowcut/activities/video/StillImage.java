@@ -37,8 +37,13 @@ public final class StillImage implements FrameSource {
 
     @Override
     public RgbImage read(int index) {
+        return read(index, Integer.MAX_VALUE);
+    }
+
+    /** The same with at most so many pixels along its longer side. */
+    public RgbImage read(int index, int longest) {
         Objects.checkIndex(index, 1);
-        return decoder.decode(file.toString(), content, levels.reading(/* upright= */ true), Integer.MAX_VALUE);
+        return decoder.decode(file.toString(), content, levels.reading(/* upright= */ true), longest);
     }
 
     @Override

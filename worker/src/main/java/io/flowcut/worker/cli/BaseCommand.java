@@ -1,8 +1,8 @@
 package io.flowcut.worker.cli;
-import io.flowcut.mlflow.ModelVersion;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.config.UnknownClasses;
@@ -112,21 +112,23 @@ abstract class BaseCommand implements Callable<Integer> {
     /** The same for a configuration that is loaded already. */
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
-        return UnknownClasses.cover(registry.forLabelling(given, model -> fetch(registry, model, store.apply(given.storage()))), this::note);
-}
+        return UnknownClasses.cover(
+                registry.forLabelling(given, model -> fetch(registry, model, store.apply(given.storage()))),
+                this::note);
+    }
 
-/** The same for the model that a training starts from. */
-final FlowCutConfig withInitialWeights(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
-RegisteredModels registry = new RegisteredModels(environment());
-return registry.forTraining(given, model -> fetch(registry, model, store.apply(given.storage())));
-}
+    /** The same for the model that a training starts from. */
+    final FlowCutConfig withInitialWeights(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
+        RegisteredModels registry = new RegisteredModels(environment());
+        return registry.forTraining(given, model -> fetch(registry, model, store.apply(given.storage())));
+    }
 
-private String fetch(RegisteredModels registry, ModelVersion model, StorageOptions store) {
-terminal().say("model: " + model.uri());
-try (Storage storage = new Storage(store)) {
-return registry.fetch(model, storage);
-}
-}
+    private String fetch(RegisteredModels registry, ModelVersion model, StorageOptions store) {
+        terminal().say("model: " + model.uri());
+        try (Storage storage = new Storage(store)) {
+            return registry.fetch(model, storage);
+        }
+    }
 
     final LabelReporter reporter(OutputOptions output) {
         return new LabelReporter(terminal(), output);

@@ -102,9 +102,7 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
             });
         }
         for (Preset.Training preset : List.of(Preset.Training.DINOV2, Preset.Training.SCENE, Preset.Training.R50)) {
-            all.put(
-                    "train " + preset.name().toLowerCase(Locale.ROOT),
-                    () -> compare(runtime -> train(preset, benchmark, runtime)));
+            all.put("train " + preset.name().toLowerCase(Locale.ROOT), () -> train(preset, benchmark));
         }
         String trained = config.pipeline().prediction().model();
         if (!trained.isEmpty()) {
@@ -125,18 +123,26 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
         return all;
     }
 
-    /** The images are small, since the CPU has to take the same step. */
-    private Result train(Preset.Training preset, Benchmark benchmark, ModelRuntime runtime) {
-        String device =
-                runtime.device(Engines.PYTORCH).isGpu() ? config.models().device() : "cpu";
-        List<String> small = List.of(
-                "network.height=96",
-                "network.width=128",
-                "training.batch=1",
-                "training.accumulation=1",
-                "training.device=" + device);
+    /** The CPU has to take the step that is compared too, so its images are small. A GPU then takes the real batch, which shows whether that fits. */
+    private String train(Preset.Training preset, Benchmark benchmark) {
+        List<String> small = List.of("network.height=96", "network.width=128", "training.batch=1");
+        Function<ModelRuntime, Result> trial = runtime -> train(preset, small, benchmark, runtime);
+        Result chosen = on(config.models().device(), trial);
+        String line = compareWithCpu(chosen, trial) + " (one clip of 128x96)";
+        return chosen.device().isGpu()
+                ? line + ". With the preset's size and batch: "
+                        + describe(
+                                on(config.models().device(), runtime -> train(preset, List.of(), benchmark, runtime)))
+                : line;
+    }
+
+    private Result train(Preset.Training preset, List<String> changed, Benchmark benchmark, ModelRuntime runtime) {
+        List<String> settings = new ArrayList<>(changed);
+        settings.add("training.accumulation=1");
+        settings.add("training.device="
+                + (runtime.device(Engines.PYTORCH).isGpu() ? config.models().device() : "cpu"));
         TrainingConfig training = new ConfigLoader(Map.of())
-                .load(preset.settings(), Optional.empty(), small)
+                .load(preset.settings(), Optional.empty(), settings)
                 .training();
         try (WorkFolder work = new WorkFolder();
                 Storage storage = new Storage(Settings.with(
@@ -155,7 +161,10 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
     }
 
     private String compare(Function<ModelRuntime, Result> network) {
-        Result chosen = on(config.models().device(), network);
+        return compareWithCpu(on(config.models().device(), network), network);
+    }
+
+    private String compareWithCpu(Result chosen, Function<ModelRuntime, Result> network) {
         return chosen.device().isGpu()
                 ? compare(chosen, on("cpu", network))
                 : describe(chosen) + "; no GPU to compare with";

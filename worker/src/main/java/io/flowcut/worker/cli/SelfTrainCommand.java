@@ -1,11 +1,10 @@
 package io.flowcut.worker.cli;
-import io.flowcut.worker.config.StorageConfig;
-import io.flowcut.activities.base.storage.StorageOptions;
-import java.util.function.Function;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
@@ -17,6 +16,7 @@ import io.flowcut.workflows.request.SelfTrainStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -103,7 +103,7 @@ final class SelfTrainCommand extends BaseCommand {
         var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
         Function<StorageConfig, StorageOptions> store = storage -> detach ? storage.shared() : Job.store(storage, out);
-FlowCutConfig loaded = withInitialWeights(withModel(given, store), store);
+        FlowCutConfig loaded = withInitialWeights(withModel(given, store), store);
         require(
                 !loaded.pipeline().prompts().learn(),
                 "--learn-from: flowcut label takes this option, and trains a model too");

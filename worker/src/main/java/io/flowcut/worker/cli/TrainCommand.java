@@ -8,7 +8,6 @@ import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.Submissions;
-import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.training.TrainingResult;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +92,8 @@ final class TrainCommand extends BaseCommand {
                 environment(), preset.settings(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());
-        FlowCutConfig settings = withInitialWeights(given, storage -> detach ? storage.shared() : Job.store(storage, out));
+        FlowCutConfig settings =
+                withInitialWeights(given, storage -> detach ? storage.shared() : Job.store(storage, out));
         Location folder = Location.of(JobOutput.of(out).uri());
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);

@@ -12,6 +12,12 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
     void report(TrainingResult result) {
         output.report(terminal, json(result), () -> {
             result.rounds().forEach(round -> terminal.out().println(line(round)));
+            result.bestRound()
+                    .model()
+                    .validation()
+                    .ifPresent(metrics -> metrics.classes()
+                            .forEach((name, ap50) ->
+                                    terminal.out().printf(Locale.ROOT, "  %s: AP50 %.1f%n", name, 100 * ap50)));
             terminal.warn(result.warnings());
             result.runUrl().ifPresent(url -> terminal.out().println("MLflow: " + url));
             terminal.out().println("model: " + Location.of(result.modelUri()));
@@ -26,6 +32,7 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
         result.bestRound().model().validation().ifPresent(metrics -> {
             json.put("ap50", metrics.ap50());
             json.put("ap", metrics.ap());
+            json.put("classAp50", metrics.classes());
             metrics.score().ifPresent(score -> json.put("score", score));
         });
         json.put("rounds", result.rounds().size());

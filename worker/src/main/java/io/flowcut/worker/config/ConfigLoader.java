@@ -116,9 +116,17 @@ public final class ConfigLoader {
         Map<String, Object> backbone =
                 Map.of("network.backbone", network.backbone(), "network.published", network.published());
         Map<String, Object> settings = computing(config);
-        Map<String, Object> usual = computing(FlowCutConfig.DEFAULT);
-        usual.entrySet().retainAll(computing(build(backbone)).entrySet());
+        // So does a recipe. A request for the first one stays as releases wrote it, so it keeps its id and its older
+        // workers.
+        int recipe = config.training().loop().recipe();
+        Map<String, Object> usual = computing(build(Map.of(Preset.Training.RECIPE, recipe)));
+        if (!network.onDinov2() || network.published()) {
+            usual.entrySet().retainAll(computing(build(backbone)).entrySet());
+        }
         usual.forEach(settings::remove);
+        if (network.predictsBoxes() && recipe == 0) {
+            settings.put(Preset.Training.RECIPE, recipe);
+        }
         if (config.pipeline().prompts().learn()) {
             // Learning has another default.
             settings.put("network.backbone", network.backbone());

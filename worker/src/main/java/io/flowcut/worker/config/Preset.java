@@ -72,6 +72,8 @@ public enum Preset {
 
         private static final String BACKBONE = "network.backbone";
 
+        static final String RECIPE = "training.recipe";
+
         /** Stands where a preset leaves a setting alone. */
         private static final Object USUAL = new Object();
 
@@ -120,6 +122,14 @@ public enum Preset {
             Training convolutional = backbone.equals(NetworkConfig.SCENE) ? SCENE : residual;
             Map<String, Object> settings = (backbone.equals(NetworkConfig.DINOV2) ? DINOV2 : convolutional).settings();
             settings.putAll(given);
+            if (!backbone.equals(NetworkConfig.DINOV2) || "".equals(given.get("network.head"))) {
+                // The other models have only one recipe.
+                settings.put(RECIPE, 0);
+            }
+            if (Integer.valueOf(0).equals(settings.get(RECIPE))) {
+                settings.putIfAbsent("training.steps", 3000);
+                settings.putIfAbsent("training.batch", 8);
+            }
             if (FeaturesConfig.NO_DAVIS.equals(given.get("features.model"))) {
                 // Even the shipped backbone has seen DAVIS, whose frames calibrated its quantisation.
                 settings.put("network.look", false);

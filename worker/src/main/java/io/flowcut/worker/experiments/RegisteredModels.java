@@ -48,12 +48,12 @@ public final class RegisteredModels {
         String uri = detector ? config.detector().model() : config.prediction().model();
         FlowCutConfig labelling = resolve(given, detector ? "detector.model" : "prediction.model", uri, fetch);
         return config.prompts().learn() ? forTraining(labelling, fetch) : labelling;
-}
+    }
 
-/** The same for the model that a training starts from. */
-public FlowCutConfig forTraining(FlowCutConfig given, Function<ModelVersion, String> fetch) {
-return resolve(given, "network.weights", given.training().network().weights(), fetch);
-}
+    /** The same for the model that a training starts from. */
+    public FlowCutConfig forTraining(FlowCutConfig given, Function<ModelVersion, String> fetch) {
+        return resolve(given, "network.weights", given.training().network().weights(), fetch);
+    }
 
     private FlowCutConfig resolve(FlowCutConfig given, String key, String uri, Function<ModelVersion, String> fetch) {
         if (!uri.startsWith(ModelVersion.SCHEME)) {

@@ -30,6 +30,6 @@ public final class RequestPipeline implements Pipeline {
                 requests,
                 new SelfTrainActivitiesImpl(requests),
                 new TrackJobActivitiesImpl(storage.files(), new RunTracking(environment))));
-        return new Steps(activities, steps.hostQueue(), steps.check(), steps.release());
+        return new Steps(storage.artifacts(), activities, steps.hostQueue(), steps.check(), steps.release());
     }
 }

@@ -115,7 +115,8 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
     record Inputs(List<VideoSource> videos, Map<String, String> prompts, UnusedRows unused) {}
 
     Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
-        InputResolver resolver = new InputResolver(storage, config.footage());
+        InputResolver resolver = new InputResolver(storage, config.footage())
+                .takingPhotographs(config.prediction().named());
 
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
         List<VideoSource> videos = resolver.resolve(inputs, known, progress);

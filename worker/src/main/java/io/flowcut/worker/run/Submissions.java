@@ -146,10 +146,10 @@ public final class Submissions {
             job.checkedPipeline();
             NetworkConfig network = job.config().training().network();
             if (!job.service().durable() && !network.weights().isEmpty()) {
-                // Weights that are missing would otherwise be noticed only after all labelling.
+                // This process is the worker, so it can refuse them before the job has touched its folder.
                 Architectures.trainable(network)
                         .digestOfWeights(
-                                network.weights(),
+                                network,
                                 job.config().models().open(),
                                 job.storage().files());
             }

@@ -53,7 +53,7 @@ public final class FlowCutWorker implements AutoCloseable {
      */
     FlowCutWorker(WorkflowClient client, QueueWorkers workers, List<WorkerInterceptor> inner) {
         this.workers = workers;
-        unfinished = new UnfinishedSteps(client);
+        unfinished = new UnfinishedSteps(client, workers.guard());
         List<WorkerInterceptor> interceptors = new ArrayList<>(inner);
         interceptors.addAll(workers.interceptors());
         interceptors.add(trainingNotice);

@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -18,6 +19,7 @@ public interface Pipeline {
 
     /** The activities of a worker, with what they hold in common. */
     final class Steps implements AutoCloseable {
+        private final ArtifactStore store;
         private final List<Object> activities;
         private final String hostQueue;
         private final Consumer<PipelineConfig> check;
@@ -29,11 +31,21 @@ public interface Pipeline {
          * @param check looks, before a run begins, whether this process has its models, and logs device, engine and precision; else it throws MissingModel
          * @param release lets go of what the activities hold in common, when none of them runs any more
          */
-        public Steps(List<Object> activities, String hostQueue, Consumer<PipelineConfig> check, Runnable release) {
+        public Steps(
+                ArtifactStore store,
+                List<Object> activities,
+                String hostQueue,
+                Consumer<PipelineConfig> check,
+                Runnable release) {
+            this.store = store;
             this.activities = activities;
             this.hostQueue = hostQueue;
             this.check = check;
             this.release = release;
+        }
+
+        public ArtifactStore store() {
+            return store;
         }
 
         public List<Object> activities() {

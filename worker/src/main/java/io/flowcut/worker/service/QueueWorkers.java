@@ -74,6 +74,7 @@ final class QueueWorkers extends AroundActivities {
     private final Consumer<String> diskFull;
     private final Setup setup;
     private final SlotCount slotsOfAll = new SlotCount();
+    private final DeviceGuard guard = new DeviceGuard(this::polls, this::takeNoMoreWork);
     private final IdleTimer idle = new IdleTimer();
     private final IdleTimer chunksIdle = new IdleTimer();
     private final List<Worker> workers = new ArrayList<>();
@@ -88,14 +89,17 @@ final class QueueWorkers extends AroundActivities {
 
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        List<WorkerInterceptor> all =
-                new ArrayList<>(List.of(new DeviceGuard(this::polls, this::takeNoMoreWork), this, new NewerWorker()));
+        List<WorkerInterceptor> all = new ArrayList<>(List.of(guard, this, new NewerWorker()));
         if (setup == Setup.CLUSTER) {
             all.add(Capacity.countedBy(slotsOfAll::last));
         } else if (setup == Setup.ALONE_WITH_S3) {
             all.add(Capacity.offering(VIDEOS_BESIDE_S3));
         }
         return all;
+    }
+
+    DeviceGuard guard() {
+        return guard;
     }
 
     private boolean polls(String queue) {
@@ -119,6 +123,7 @@ final class QueueWorkers extends AroundActivities {
             Set<WorkerQueue> polled,
             Optional<WorkerDeploymentVersion> version,
             Steps steps) {
+        guard.countIn(steps.store());
         if (setup == Setup.CLUSTER && polled.contains(WorkerQueue.CPU)) {
             slotsOfAll.follow(factory, config.effectiveSlots());
         }

@@ -123,11 +123,16 @@ public class StandardPipeline implements Pipeline {
                 checkEncoder(encoders.apply(run.classes()), runtime);
             }
         };
-        return new Steps(activities, TaskQueues.scratch(storage.scratch().id()), check, () -> {
-            workers.close();
-            decoders.close();
-            runtime.close();
-        });
+        return new Steps(
+                storage.artifacts(),
+                activities,
+                TaskQueues.scratch(storage.scratch().id()),
+                check,
+                () -> {
+                    workers.close();
+                    decoders.close();
+                    runtime.close();
+                });
     }
 
     /** What embeds tracks, to name them. */

@@ -77,7 +77,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
         return Optional.of(network.weights())
                 .filter(weights -> !weights.isEmpty())
                 .map(weights ->
-                        Architectures.trainable(network).digestOfWeights(weights, models.open(), storage.files()));
+                        Architectures.trainable(network).digestOfWeights(network, models.open(), storage.files()));
     }
 
     private ModelRuntime runtime(TrainingConfig config) {
@@ -95,7 +95,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
             Optional<Validation> heldBack = data.heldBackWindows() == 0
                     ? Optional.empty()
                     : Optional.of(new HeldBackValidation(data, predictor(model, runtime), storage)
-                            .process(samples, frames -> alive.run()));
+                            .process(loaded.model().summary().classes(), samples, frames -> alive.run()));
             Validation metrics = heldBack.filter(any -> !data.hasValidationVideos())
                     .orElseGet(() -> new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
                             .process(loaded.model(), VALIDATION_SCORE, samples, alive));
@@ -107,7 +107,8 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
                     metrics.ap(),
                     metrics.segments(),
                     Optional.of(sheet),
-                    heldBack.flatMap(Validation::score));
+                    heldBack.flatMap(Validation::score),
+                    metrics.classes());
         }
     }
 

@@ -30,10 +30,12 @@ final class UnfinishedSteps extends AroundActivities {
     private static final Logger log = LoggerFactory.getLogger(UnfinishedSteps.class);
 
     private final WorkflowClient client;
+    private final DeviceGuard guard;
     private final Set<ActivityExecutionContext> running = new HashSet<>();
     private boolean leaving;
 
-    UnfinishedSteps(WorkflowClient client) {
+    UnfinishedSteps(WorkflowClient client, DeviceGuard guard) {
+        this.guard = guard;
         this.client = client;
     }
 
@@ -57,7 +59,7 @@ final class UnfinishedSteps extends AroundActivities {
                 .setNamespace(options.getNamespace())
                 .setIdentity(options.getIdentity())
                 .setTaskToken(ByteString.copyFrom(step.getTaskToken()))
-                .setFailure(options.getDataConverter().exceptionToFailure(ActivityBoundary.workerStopping()));
+                .setFailure(options.getDataConverter().exceptionToFailure(guard.giveUp(step)));
         try {
             var service = client.getWorkflowServiceStubs().blockingStub();
             service.withDeadline(deadline).respondActivityTaskFailed(failed.build());

@@ -13,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class CommandLineTest extends CommandTest {
     private void assertOneLineOnErr(String... parts) {
@@ -117,6 +119,31 @@ class CommandLineTest extends CommandTest {
         assertThat(Files.readString(manual))
                 .as("after a change of settings, run this test with -Dflowcut.record=true")
                 .endsWith(out.toString());
+    }
+
+    @Test
+    void theManualHasTheHelpOfAllCommands() throws IOException {
+        Terminal nowhere = new Terminal(new PrintWriter(err), new PrintWriter(err), false);
+        String page =
+                "# Commands\n\nThis page is generated from `flowcut COMMAND --help`. [Settings](configuration.md) and [exit codes](operations.md#exit-codes) have their own pages.\n"
+                        + helpOf(RootCommand.commandLine(nowhere, Map.of(), pipeline));
+        Path manual = Path.of("..", "docs", "commands.md");
+        if (Boolean.getBoolean("flowcut.record")) {
+            Files.writeString(manual, page);
+        }
+        assertThat(manual)
+                .as("after a change of the help, run this test with -Dflowcut.record=true")
+                .hasContent(page);
+    }
+
+    private static String helpOf(CommandLine command) {
+        return "\n## " + command.getCommandSpec().qualifiedName() + "\n\n```text\n"
+                + command.getUsageMessage(CommandLine.Help.Ansi.OFF).replaceAll("(?m) +$", "") + "```\n"
+                + command.getSubcommands().values().stream()
+                        .distinct()
+                        .filter(one -> !one.getCommandSpec().usageMessage().hidden())
+                        .map(CommandLineTest::helpOf)
+                        .collect(Collectors.joining());
     }
 
     @Test

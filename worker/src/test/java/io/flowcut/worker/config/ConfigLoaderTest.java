@@ -39,7 +39,7 @@ class ConfigLoaderTest {
         assertThat(given.network()).isEqualTo(Configs.TINY);
         assertThat(given.loop())
                 .isEqualTo(new TrainingLoopConfig(
-                        7, 4, 1, 1e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 2, 100, 0, 0, 5, 1024));
+                        7, 4, 1, 1e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 2, 100, 0, 0, 5, 1024, 0));
         assertThat(given.augmentation()).isEqualTo(new AugmentationConfig(0.5, 1, 1.2, 0, 0.1));
         assertThat(loader.load(Preset.Training.TINY.settings(), Optional.empty(), List.of("training.steps=7"))
                         .training())
@@ -236,5 +236,22 @@ class ConfigLoaderTest {
         assertThat(config.pipeline().method().choosesForEachShot()).isTrue();
         assertThatThrownBy(() -> loader(Map.of()).load(Optional.empty(), List.of(setting, "classes.clusters=3")))
                 .hasMessageContaining("need a shipped network");
+    }
+
+    @Test
+    void theFirstRecipeBringsItsStepsAndOnlyTheDefaultModelNamesItInARequest() {
+        ConfigLoader loader = new ConfigLoader(Map.of());
+        FlowCutConfig first = loader.load(Optional.empty(), List.of("training.recipe=0"));
+
+        assertThat(first.training().loop().steps()).isEqualTo(3000);
+        assertThat(ConfigLoader.asRequest(first)).isEqualTo(Map.of("training.recipe", 0));
+        for (String other : List.of("network.backbone=scene", "network.published=true", "network.head=")) {
+            FlowCutConfig config = loader.load(Optional.empty(), List.of(other));
+            Map<String, Object> request = ConfigLoader.asRequest(config);
+
+            assertThat(request).doesNotContainKey("training.recipe");
+            assertThat(ConfigLoader.ofRequest(request, TrainingConfig.DEFAULT).training())
+                    .isEqualTo(config.training());
+        }
     }
 }

@@ -97,6 +97,7 @@ class JobProgressTest {
         public Steps open(Storage storage, FlowCutConfig config) {
             Steps real = new StandardPipeline(Map.of()).open(storage, config);
             return new Steps(
+                    storage.artifacts(),
                     real.activities().stream()
                             .map(one -> one instanceof VideoActivities || one instanceof DatasetActivities
                                     ? held(one)

@@ -42,6 +42,7 @@ class LostObjectsTest {
         Pipeline watched = (storage, config) -> {
             Pipeline.Steps real = new RequestPipeline(new StandardPipeline(Map.of()), Map.of()).open(storage, config);
             return new Pipeline.Steps(
+                    storage.artifacts(),
                     real.activities().stream().map(one -> watched(one, before)).toList(),
                     real.hostQueue(),
                     real.check(),

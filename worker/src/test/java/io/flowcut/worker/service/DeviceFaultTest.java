@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two workers on a real Temporal server label with tiny networks for flow, features and outlines, while their engines fail. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -170,6 +172,23 @@ class DeviceFaultTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"STICKY", "HANG"})
+    @Tag("extended")
+    void aStepThatBreaksThreeDevicesFailsItsVideoAndSparesTheNextWorker(Fault fault) throws Exception {
+        String job = cluster.submit(Cluster.videos(folder, 1, 6), CUTS.options());
+        for (int broken = 0; broken < 3; broken++) {
+            faults.order(Site.FLOW, fault);
+            assertThat(cluster.beginWorker().waitFor(120)).isEqualTo(4);
+        }
+        faults.order(Site.FLOW, fault);
+        ProgramProcess spared = cluster.worker();
+
+        assertThat(cluster.result(job).err()).contains("EstimateFlow has broken the devices of 3 workers");
+        assertThat(faults.waiting()).hasSize(1);
+        assertThat(spared.alive()).isTrue();
+    }
+
     private void assertThatAFirstWorkerShowsItsFailure() throws Exception {
         int port = RealTemporal.freePort();
         cluster.worker("--set", "metrics.port=" + port).awaitError("injected");
@@ -222,5 +241,23 @@ class DeviceFaultTest {
         assertThat(worker.waitFor(60)).isEqualTo(2);
         assertThat(worker.err()).contains("models.device: gpu:99 is not available");
         assertThat(worker.ready()).isFalse();
+    }
+
+    @Test
+    void weightsThatTheTrainingWorkerLacksFailASelfTrainingBeforeItLabels() throws Exception {
+        cluster.worker();
+        String job = cluster.run(
+                        "self-train",
+                        videos.toString(),
+                        "--out",
+                        cluster.out().toString(),
+                        "--detach",
+                        "--set=network.published=true",
+                        "--set=network.weights=absent")
+                .lastLine();
+
+        assertThat(cluster.result(job).err()).contains("network.weights: absent");
+        assertThat(cluster.history(job))
+                .noneMatch(HistoryEvent::hasStartChildWorkflowExecutionInitiatedEventAttributes);
     }
 }

@@ -112,7 +112,8 @@ class DrainTest {
         }
 
         Pipeline.Steps steps() {
-            return new Pipeline.Steps(List.of(this, chunk), TaskQueues.scratch("drain"), run -> {}, () -> {});
+            return new Pipeline.Steps(
+                    new MemoryStore(), List.of(this, chunk), TaskQueues.scratch("drain"), run -> {}, () -> {});
         }
     }
 

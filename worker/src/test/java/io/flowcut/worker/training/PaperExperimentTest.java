@@ -1,8 +1,11 @@
 package io.flowcut.worker.training;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.evaluation.TrackEvaluation;
@@ -20,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,8 @@ class PaperExperimentTest {
             "training.batch=1",
             "training.accumulation=1");
 
+    private static final String METRIC = "ytvis/agnostic/AP";
+
     @TempDir
     Path folder;
 
@@ -64,6 +70,20 @@ class PaperExperimentTest {
         return Json.COMPACT.readTree(folder.resolve(file).toFile());
     }
 
+    /** The generated clips in that layout, with a class for each object. */
+    private void asYouTubeVis() throws IOException {
+        Path train = Files.createDirectories(folder.resolve("ytvis/train"));
+        Files.createSymbolicLink(train.resolve("JPEGImages"), folder.resolve("clips/frames"));
+        ObjectNode truth = (ObjectNode) json("clips/annotations.json");
+        ArrayNode categories = truth.putArray("categories");
+        for (JsonNode track : truth.get("annotations")) {
+            int id = categories.size() + 1;
+            categories.addObject().put("id", id).put("name", "class " + id);
+            ((ObjectNode) track).put("category_id", id);
+        }
+        Json.COMPACT.writeValue(train.resolve("instances.json").toFile(), truth);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"PAPER_EXPERIMENT", "PAPER_CPU"})
     void eachSettingSaysWhereItsValueComesFrom(Preset preset) throws IOException {
@@ -79,13 +99,15 @@ class PaperExperimentTest {
     void oneCommandRunsAllStagesAsOneRunToWhichEvaluationsAddTheirMetrics() throws Exception {
         RealMlflow mlflow = RealMlflow.shared();
         TinyModels.create(folder.resolve("models"));
-        succeed("generate --clips 1 --frames 6 --size 96x64 --out ./clips");
+        succeed("generate --clips 1 --objects 2 --frames 6 --size 96x64 --out ./clips");
+        asYouTubeVis();
         environment.put(Tracking.URI_VARIABLE, mlflow.uri());
         environment.put("MLFLOW_EXPERIMENT_NAME", "paper");
         environment.put("FLOWCUT_MODELS_CACHE", folder.resolve("models").toString());
         environment.put("FLOWCUT_STORAGE_SCRATCH", folder.resolve("scratch").toString());
-        String experiment = "self-train ./clips/frames --preset paper-experiment --register= --out ./out --set "
-                + String.join(" --set ", TINY);
+        String experiment =
+                "self-train ./ytvis/train/JPEGImages --preset paper-experiment --register= --out ./out --set "
+                        + String.join(" --set ", TINY);
 
         assertThat(run(experiment).err()).contains("network.weights: cutler-r50");
         assertThat(folder.resolve("out/labels"))
@@ -93,9 +115,13 @@ class PaperExperimentTest {
                 .doesNotExist();
 
         succeed(experiment + " --set network.weights=");
-        succeed("predict ./clips/frames --model ./out/training/model --out ./out/other");
-        for (String stage : List.of("labels", "predicted", "other")) {
-            succeed("evaluate ytvis --gt ./clips/annotations.json --pred ./out/" + stage + "/annotations.json");
+        succeed("predict ./clips/frames --preset paper-experiment --model ./out/training/model --out ./out/other --set "
+                + String.join(" --set ", TINY));
+        Files.copy(
+                folder.resolve("clips/annotations.json"),
+                Files.createDirectory(folder.resolve("out/exact")).resolve("annotations.json"));
+        for (String stage : List.of("labels", "predicted", "other", "exact")) {
+            succeed("evaluate ytvis --gt ./ytvis/train/instances.json --pred ./out/" + stage + "/annotations.json");
         }
 
         assertThat(json("out/labels/run.json").get("steps").findValuesAsText("step"))
@@ -115,7 +141,15 @@ class PaperExperimentTest {
                 .satisfies(run -> {
                     assertThat(run.at("/info/status").asText()).isEqualTo("FINISHED");
                     assertThat(run.at("/data/metrics").findValuesAsText("key"))
-                            .contains("labels/ytvis/AP", "predicted/ytvis/AP", "other/ytvis/AP");
+                            .contains("labels/" + METRIC, "predicted/" + METRIC, "other/" + METRIC);
+                    Map<String, Double> metrics = run.at("/data/metrics")
+                            .valueStream()
+                            .collect(Collectors.toMap(
+                                    one -> one.get("key").asText(),
+                                    one -> one.get("value").asDouble()));
+                    assertThat(metrics.get("exact/" + METRIC)).isCloseTo(1, within(1e-9));
+                    assertThat(metrics.get("exact/ytvis/AP")).as("with classes").isLessThan(0.6);
+                    assertThat(Path.of("../docs/paper.md")).content().contains("`predicted/" + METRIC + "`");
                 });
     }
 

@@ -49,7 +49,7 @@ public record NetworkConfig(
         @Setting(
                 value = "the maximum number of instances that the network can find in a frame or clip",
                 min = 1,
-                max = 1000)
+                max = NetworkConfig.MOST_QUERIES)
         int queries,
 
         int layers,
@@ -86,6 +86,7 @@ public record NetworkConfig(
     public static final String SCENE = "scene";
     public static final String PRETRAINED = "pretrained";
 
+    public static final int MOST_QUERIES = 1000;
     private static final int OBJECT_SIZE = 32;
 
     public static final NetworkConfig DEFAULT =

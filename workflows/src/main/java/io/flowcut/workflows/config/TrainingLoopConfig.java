@@ -2,6 +2,7 @@ package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
 /**
@@ -71,8 +72,16 @@ public record TrainingLoopConfig(
         int patience,
 
         int logSteps,
-        int lossPoints)
+        int lossPoints,
+
+        @Setting(
+                value =
+                        "loss, optimizer and sampling of the default model; 0 = those of release 0.5.0, with its steps and batch, to resume a training that it began",
+                min = 0,
+                max = 1)
+        @Added
+        int recipe)
         implements Strict {
     public static final TrainingLoopConfig DEFAULT = new TrainingLoopConfig(
-            3000, 8, 1, 2e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 1, 100, 0, 0, 5, 1024);
+            2400, 4, 1, 2e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 1, 100, 0, 0, 5, 1024, 1);
 }

@@ -6,12 +6,14 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.StagedWorkflow;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
@@ -19,6 +21,7 @@ import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.TrainingActivities;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
@@ -26,6 +29,7 @@ import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.CanceledFailure;
 import io.temporal.failure.ChildWorkflowFailure;
 import io.temporal.failure.TemporalFailure;
+import io.temporal.failure.TimeoutFailure;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.ChildWorkflowOptions;
 import io.temporal.workflow.ChildWorkflowStub;
@@ -50,6 +54,9 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
 
     /** Between two attempts at the assembly. All pauses together take about a day. */
     private static final Duration LONGEST_PAUSE = Duration.ofHours(5);
+
+    /** Long enough for a node to start, or for a busy worker to end a leg of another training. */
+    private static final Duration WAIT_FOR_TRAINER = Duration.ofMinutes(15);
 
     private final ActivityStubs<SelfTrainActivities> activities =
             RequestWorkflows.activities(SelfTrainActivities.class);
@@ -86,7 +93,27 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
         Workflow.newDetachedCancellationScope(tell).run();
     }
 
+    /** Only workers that train need the weights to start from, so one of these is asked before days of labelling. */
+    private void checkWeights(NetworkConfig network) {
+        if (network.weights().isEmpty()
+                || Workflow.getVersion("checks the weights", Workflow.DEFAULT_VERSION, 1) != 1) {
+            return;
+        }
+        try {
+            ActivityStubs.on(TaskQueues.TRAINING, TrainingActivities.class, /* heartbeatSeconds= */ 30)
+                    .with(options -> options.setScheduleToStartTimeout(WAIT_FOR_TRAINER))
+                    .to("Check the weights to start from")
+                    .checkWeights(network);
+        } catch (ActivityFailure e) {
+            if (!(e.getCause() instanceof TimeoutFailure)) {
+                throw e;
+            }
+            LOG.warn("network.weights is not checked yet, since no worker of the queue training has answered");
+        }
+    }
+
     private SelfTrainResult run(Object request, Stages stages) {
+        checkWeights(stages.training().config().network());
         RoundsConfig rounds = stages.training().config().rounds();
         if (rounds.sample() == 0) {
             return finish(stages, round(request, stages, stages.labels(), stages.training()));

@@ -1,6 +1,7 @@
 package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.Map;
 
 /**
@@ -12,7 +13,25 @@ import java.util.Map;
  * @param learningRate rate of the step
  * @param gradientNorm norm of all gradients before clipping
  * @param seconds time that a step takes, the mean over the last ones
+ * @param reducedBatch the batch that fitted into memory, if that of the settings did not; else 0
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record StepReport(
-        long step, double loss, Map<String, Double> terms, double learningRate, double gradientNorm, double seconds) {}
+        long step,
+        double loss,
+        Map<String, Double> terms,
+        double learningRate,
+        double gradientNorm,
+        double seconds,
+        @Added int reducedBatch) {
+
+    public StepReport(
+            long step,
+            double loss,
+            Map<String, Double> terms,
+            double learningRate,
+            double gradientNorm,
+            double seconds) {
+        this(step, loss, terms, learningRate, gradientNorm, seconds, 0);
+    }
+}

@@ -2,6 +2,7 @@ package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.temporal.activity.ActivityInterface;
 import java.util.List;
@@ -68,6 +69,9 @@ public interface TrainingActivities {
             rounds = List.copyOf(rounds);
         }
     }
+
+    /** Fails if this worker lacks the weights that a training starts from, or if they do not fit its network. */
+    void checkWeights(NetworkConfig network);
 
     /** Looks whether a dataset can be trained on. */
     TrainingData openData(DataRequest request);

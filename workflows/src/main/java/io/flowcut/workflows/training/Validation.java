@@ -3,7 +3,10 @@ package io.flowcut.workflows.training;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.upgrade.Added;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * How good a model is on the validation side of a dataset.
@@ -16,6 +19,7 @@ import java.util.Optional;
  * @param segments segments of validation videos that it was validated on
  * @param samples image of some predictions
  * @param score on the confirmed tracks that the dataset holds back, in [0, 1]; empty where it holds none back
+ * @param classes the AP50 of each class that was validated; empty for a model without classes
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Validation(
@@ -25,20 +29,34 @@ public record Validation(
         double ap,
         int segments,
         Optional<ArtifactRef> samples,
-        @Added Optional<Double> score) {
+        @Added Optional<Double> score,
+        @Added Map<String, Double> classes) {
 
     public Validation {
         score = score == null ? Optional.empty() : score;
+        classes = classes == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(classes));
+    }
+
+    /** Without classes. */
+    public Validation(
+            long step,
+            long timeMillis,
+            double ap50,
+            double ap,
+            int segments,
+            Optional<ArtifactRef> samples,
+            Optional<Double> score) {
+        this(step, timeMillis, ap50, ap, segments, samples, score, Map.of());
     }
 
     /** On a dataset that holds no tracks back. */
     public Validation(long step, long timeMillis, double ap50, double ap, int segments, Optional<ArtifactRef> samples) {
-        this(step, timeMillis, ap50, ap, segments, samples, Optional.empty());
+        this(step, timeMillis, ap50, ap, segments, samples, Optional.empty(), Map.of());
     }
 
     /** The same with a score on held-back tracks. */
     public Validation scored(double heldBack) {
-        return new Validation(step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack));
+        return new Validation(step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack), classes);
     }
 
     /** What the models of a training are compared by. */

@@ -1,6 +1,7 @@
 package io.flowcut.workflows.training;
 
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.temporal.activity.Activity;
 import io.temporal.client.ActivityCompletionException;
 import java.util.List;
@@ -114,5 +115,10 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
             calls.add((request.stage() + " " + request.cause()).strip());
         }
         return new Tracked(Optional.of("http://mlflow/run"), Optional.empty());
+    }
+
+    @Override
+    public void checkWeights(NetworkConfig network) {
+        throw new UnsupportedOperationException("only a self-training asks");
     }
 }

@@ -88,7 +88,8 @@ class TrainingWorkflowTest {
                 validationSteps,
                 patience,
                 d.logSteps(),
-                d.lossPoints());
+                d.lossPoints(),
+                0);
         TrainingConfig config = new TrainingConfig(
                 NetworkConfig.DEFAULT, loop, AugmentationConfig.DEFAULT, new RoundsConfig(rounds, 0.5, 0.3));
         return new TrainingRequest(

@@ -25,6 +25,7 @@ import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.common.converter.JacksonJsonPayloadConverter;
 import io.temporal.workflow.SignalMethod;
@@ -90,6 +91,10 @@ public class PayloadTypesTest {
             "Comparison$Video.advice",
             // A self-training sets it beside rounds.minScore, which an older worker cannot read.
             "Validation.score",
+            // It is only reported.
+            "Validation.classes",
+            // Without it, a leg finds out again what fits.
+            "StepReport.reducedBatch",
             // Only set beside prompts.learn, which an older worker cannot read.
             "SelfTrainActivities$Stages.learning",
             // Only set for a video with prompts, whose request an older worker cannot read.
@@ -264,7 +269,9 @@ public class PayloadTypesTest {
                 if (constant.getName().equals("DEFAULT")) {
                     Object value = constant.get(null);
                     // Older workers cannot train the default head, and must leave it to newer ones.
-                    boolean newHead = type == TrainingConfig.class || type == NetworkConfig.class;
+                    boolean newHead = type == TrainingConfig.class
+                            || type == NetworkConfig.class
+                            || type == TrainingLoopConfig.class;
                     assertThat(AddedFields.inUse(value)).as("%s", type).isEqualTo(newHead);
                     assertThat(JSON.readValue(JSON.writeValueAsString(value), type))
                             .isEqualTo(value);

@@ -67,7 +67,8 @@ public enum CubicCurve {
         return shares;
     }
 
-    private double share(double distance) {
+    /** The weight of a place at a distance that is not negative. */
+    public double share(double distance) {
         double square = distance * distance;
         return distance <= 1
                 ? (curve + 2) * square * distance - (curve + 3) * square + 1

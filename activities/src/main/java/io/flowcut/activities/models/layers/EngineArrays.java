@@ -30,20 +30,27 @@ public final class EngineArrays {
         }
     }
 
+    /** A scalar that the device fills in itself. To copy one to a GPU would wait for all of its work. */
+    public static NDArray number(NDManager manager, double value) {
+        return manager.full(new Shape(), (float) value);
+    }
+
     /**
      * An array times a number, with gradients. DJL's own products and quotients with numbers must not be gone backward
      * through: the engine keeps the number for that, but DJL frees its memory at once, and the gradient is now and then
      * multiplied by whatever lies there.
      */
     public static NDArray scale(NDArray array, double factor) {
-        try (NDArray number = create(array.getManager(), new float[] {(float) factor}, new Shape())) {
+        try (NDArray number = number(array.getManager(), factor)) {
             return array.mul(number);
         }
     }
 
-    /** An array without values below a floor, with gradients. The floor is an array for the same reason as in {@link #scale}. */
+    /** An array without values below a floor, with gradients. Those of DJL's maximum take several times as long. */
     public static NDArray atLeast(NDArray array, float floor) {
-        return array.maximum(create(array.getManager(), new float[] {floor}, new Shape()));
+        try (NDManager host = array.getManager().newSubManager(Device.cpu())) {
+            return TorchFunction.AT_LEAST.applyWithGradients(array, number(host, floor));
+        }
     }
 
     /**

@@ -96,6 +96,13 @@ public abstract class Layer {
         return all;
     }
 
+    /** The shapes of the weights, which are known before they have values. */
+    public final Map<String, Shape> shapes() {
+        Map<String, Shape> shapes = new LinkedHashMap<>();
+        visit("", (name, weight) -> shapes.put(name, weight.shape()));
+        return shapes;
+    }
+
     /** The present values of the weights. */
     public final Map<String, NDArray> arrays() {
         Map<String, NDArray> arrays = new LinkedHashMap<>();

@@ -165,7 +165,7 @@ public final class Layers {
                     .singletonOrThrow();
             NDArray scale = pass.exact(weight).reshape(1, -1, 1, 1);
             NDArray shift = pass.exact(bias).reshape(1, -1, 1, 1);
-            return pass.compute(normal.reshape(shape).mul(scale).add(shift));
+            return pass.compute(normal.reshape(shape).mul(scale).addi(shift));
         }
     }
 
@@ -186,12 +186,14 @@ public final class Layers {
 
         @Override
         public NDArray apply(Pass pass, NDArray input) {
-            NDArray deviation = pass.exact(variance).add(EPSILON).sqrt();
+            NDArray deviation = pass.exact(variance)
+                    .add(EngineArrays.number(pass.manager(), EPSILON))
+                    .sqrt();
             NDArray scale = pass.exact(weight).div(deviation);
             NDArray shift = pass.exact(bias).sub(pass.exact(mean).mul(scale));
             return pass.compute(input)
                     .mul(pass.compute(scale.reshape(1, -1, 1, 1)))
-                    .add(pass.compute(shift.reshape(1, -1, 1, 1)));
+                    .addi(pass.compute(shift.reshape(1, -1, 1, 1)));
         }
     }
 
@@ -209,5 +211,16 @@ public final class Layers {
         // The processor has no antialiasing in short types. 1 is DJL's number of the bilinear mode.
         NDArray scaled = Pass.exact(input).getNDArrayInternal().interpolation(new long[] {height, width}, 1, false);
         return EngineArrays.cast(scaled, input.getDataType());
+    }
+
+    /**
+     * The values of images between their pixels: bilinear, with zeros outside and without aligned corners. A point that is not finite reads no memory.
+     *
+     * @param images (N, C, h, w)
+     * @param grid (N, A, B, 2): x and y, from -1 at one edge to 1 at the other
+     * @return (N, C, A, B)
+     */
+    public static NDArray gridSample(NDArray images, NDArray grid) {
+        return TorchFunction.GRID_SAMPLE.applyWithGradients(images, grid);
     }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An ONNX file in the making. Layers add their operators to it, so that a network that was trained in Java leaves without Python. */
@@ -135,20 +136,39 @@ public final class OnnxGraph {
             throw new IllegalArgumentException("not an ONNX file", e);
         }
         String output = other.getOutput(0).getName();
-        Set<String> needed = new HashSet<>(Set.of(output));
+        rename(input, other.getInput(0).getName());
+        copy(other, Set.of(), List.of(output));
+        return new Value(output);
+    }
+
+    /** Adds what another graph computes from the values that are the inputs of this one, and makes some of its values the outputs. */
+    public void excerpt(GraphProto other, String... outputs) {
+        copy(
+                other,
+                graph.getInputList().stream().map(ValueInfoProto::getName).collect(Collectors.toSet()),
+                List.of(outputs));
+        for (String output : outputs) {
+            graph.addOutputBuilder()
+                    .setName(output)
+                    .getTypeBuilder()
+                    .getTensorTypeBuilder()
+                    .setElemType(TensorProto.DataType.FLOAT.getNumber());
+        }
+    }
+
+    private void copy(GraphProto other, Set<String> given, List<String> outputs) {
+        Set<String> needed = new HashSet<>(outputs);
         Deque<NodeProto> nodes = new ArrayDeque<>();
         for (NodeProto node : Lists.reverse(other.getNodeList())) {
-            if (node.getOutputList().stream().anyMatch(needed::contains)) {
+            if (node.getOutputList().stream().anyMatch(name -> needed.contains(name) && !given.contains(name))) {
                 needed.addAll(node.getInputList());
                 nodes.addFirst(node);
             }
         }
-        rename(input, other.getInput(0).getName());
         graph.addAllNode(nodes);
         other.getInitializerList().stream()
                 .filter(tensor -> needed.contains(tensor.getName()))
                 .forEach(graph::addInitializer);
-        return new Value(output);
     }
 
     /** @throws FlowCutException of type Storage when it cannot be written */

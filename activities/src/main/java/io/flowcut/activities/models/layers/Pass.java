@@ -71,9 +71,19 @@ public final class Pass {
 
     /** A weight in FLOAT32. */
     public NDArray exact(Parameter weight) {
-        NDArray view = weight.getArray().reshape(weight.getArray().getShape());
+        return view(weight.getArray());
+    }
+
+    /** An array of another manager, so that what is computed from it belongs to this pass. */
+    public NDArray view(NDArray array) {
+        NDArray view = array.reshape(array.getShape());
         view.attach(manager);
         return view;
+    }
+
+    /** The same pass without mixed precision. */
+    public Pass inFloat32() {
+        return new Pass(manager, DataType.FLOAT32);
     }
 
     /** A weight in the type of the pass, cast once. */
@@ -97,9 +107,8 @@ public final class Pass {
      */
     public NDArray apart(NDArray input, BiFunction<Pass, NDArray, NDArray> work) {
         try (NDManager scope = manager.newSubManager()) {
-            NDArray view = input.reshape(input.getShape());
-            view.attach(scope);
-            NDArray result = work.apply(new Pass(scope, type, bfloat16), view);
+            Pass part = new Pass(scope, type, bfloat16);
+            NDArray result = work.apply(part, part.view(input));
             result.attach(manager);
             return result;
         }

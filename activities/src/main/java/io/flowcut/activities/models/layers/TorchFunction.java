@@ -2,12 +2,14 @@ package io.flowcut.activities.models.layers;
 
 import ai.djl.Device;
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.pytorch.engine.PtEngine;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.engine.PtSymbolBlock;
 import ai.djl.pytorch.jni.IValue;
+import ai.djl.pytorch.jni.IValueUtils;
 import ai.djl.pytorch.jni.JniUtils;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +18,8 @@ import java.io.UncheckedIOException;
 /** The functions of PyTorch that DJL has no call for, as TorchScript programs without weights. Thread-safe. */
 enum TorchFunction {
     ATTENTION("attention"),
+    GRID_SAMPLE("grid-sample"),
+    AT_LEAST("at-least"),
     /** Attention that holds all comparisons, in bfloat16. Arguments and result are FLOAT32. */
     BFLOAT16_ATTENTION("bfloat16-attention"),
     /** A linear layer in bfloat16. Input, weight, bias and result are FLOAT32. */
@@ -24,7 +28,7 @@ enum TorchFunction {
     @SuppressWarnings("ImmutableEnumChecker") // A program without weights has no state.
     private final PtSymbolBlock program;
 
-    /** @param name of a file among the resources in {@code layers}; the script of that name in {@code tools/models} makes it */
+    /** @param name of a file among the resources in {@code layers}; {@code tools/models/torch_functions.py} makes it */
     TorchFunction(String name) {
         try (InputStream stream = TorchFunction.class.getResourceAsStream("/layers/" + name + ".pt")) {
             program = JniUtils.loadModule(
@@ -42,5 +46,11 @@ enum TorchFunction {
                 IValue result = program.forward(one, two, three)) {
             return result.toTensor((PtNDManager) first.getManager());
         }
+    }
+
+    /** The same with gradients, where this thread records them. */
+    NDArray applyWithGradients(NDArray... arguments) {
+        return IValueUtils.forward(program, new NDList(arguments), /* isTrain= */ true)
+                .singletonOrThrow();
     }
 }

@@ -3,6 +3,7 @@ package io.flowcut.activities.models.layers;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.types.Shape;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
@@ -44,7 +45,16 @@ public final class WeightsFile {
     private WeightsFile() {}
 
     public static void save(Path file, Map<String, NDArray> arrays) {
-        write(file, Maps.transformValues(arrays, EngineArrays::tensor));
+        // One array at a time is copied into the heap.
+        writeParts(
+                file,
+                Maps.transformValues(
+                        arrays,
+                        array -> new Part(
+                                "F32",
+                                array.getShape().getShape(),
+                                Float.BYTES * array.size(),
+                                () -> EngineArrays.tensor(array).bytes())));
     }
 
     /**
@@ -55,7 +65,7 @@ public final class WeightsFile {
     public static void load(Path file, Map<String, NDArray> arrays) {
         try (FileChannel in = open(file)) {
             Map<String, Place> places = places(file, in);
-            arrays.forEach((name, array) -> check(file, name, places.get(name), array));
+            arrays.forEach((name, array) -> check(file, name, places.get(name), array.getShape()));
             // One for all: Java frees such buffers late, so one for each array would double the memory.
             long largest =
                     arrays.values().stream().mapToLong(NDArray::size).max().orElse(0);
@@ -76,14 +86,25 @@ public final class WeightsFile {
         load(file, renamed);
     }
 
-    private static void check(Path file, String name, @Nullable Place place, NDArray array) {
+    /** Throws what {@link #load} would for arrays of these shapes, and reads only the file's header. */
+    public static void check(Path file, Map<String, Shape> shapes, UnaryOperator<String> nameInFile) {
+        try (FileChannel in = open(file)) {
+            Map<String, Place> places = places(file, in);
+            shapes.forEach(
+                    (name, shape) -> check(file, nameInFile.apply(name), places.get(nameInFile.apply(name)), shape));
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    private static void check(Path file, String name, @Nullable Place place, Shape shape) {
         if (place == null) {
             throw refused(file, name, "are missing");
         }
         if (!FLOATS.containsKey(place.type())) {
             throw refused(file, name, "have the type " + place.type() + "; F32, F16 and BF16 can be read");
         }
-        String expected = Arrays.toString(array.getShape().getShape());
+        String expected = Arrays.toString(shape.getShape());
         if (!expected.equals(Arrays.toString(place.shape()))) {
             throw refused(file, name, "have the shape " + Arrays.toString(place.shape()) + ", not " + expected);
         }

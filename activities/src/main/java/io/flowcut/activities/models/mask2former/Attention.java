@@ -41,7 +41,7 @@ final class Attention extends Layer {
         NDArray v = splitHeads(values.apply(pass, value), heads);
         NDArray products = Pass.exact(q.matMul(k.swapAxes(2, 3)));
         if (bias.isPresent()) {
-            products = products.add(bias.orElseThrow().expandDims(1));
+            products.addi(bias.orElseThrow().expandDims(1));
         }
         NDArray mixed = pass.compute(products.softmax(3)).matMul(v);
         return result.apply(pass, mixed.swapAxes(1, 2).reshape(query.getShape()));

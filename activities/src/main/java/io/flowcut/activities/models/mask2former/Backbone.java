@@ -95,13 +95,13 @@ final class Backbone extends Layer {
         if (motion.isPresent()) {
             value = value.add(motion.get().apply(pass, images.get(":, 3:")));
         }
-        value = Activation.relu(firstNorm.apply(pass, value));
+        value = pass.apart(value, (part, stem) -> Activation.relu(firstNorm.apply(part, stem)));
         List<NDArray> features = new ArrayList<>();
         features.add(value);
         value = Pool.maxPool2d(value, new Shape(3, 3), new Shape(2, 2), new Shape(1, 1), false);
         for (List<Block> stage : stages) {
             for (Block block : stage) {
-                value = block.apply(pass, value);
+                value = pass.apart(value, block::apply);
             }
             if (descriptors.isPresent() && features.size() == 1) {
                 NDArray cells = pass.constant(input.descriptors()).transpose(0, 3, 1, 2);
@@ -116,7 +116,7 @@ final class Backbone extends Layer {
     record ConvNorm(Convolution convolution, Normalization norm) {
 
         NDArray apply(Pass pass, NDArray input) {
-            return norm.apply(pass, convolution.apply(pass, input));
+            return pass.apart(input, (part, images) -> norm.apply(part, convolution.apply(part, images)));
         }
     }
 

@@ -1,17 +1,20 @@
 package io.flowcut.activities.models.mask2former;
 
+import static io.flowcut.activities.models.layers.Attention.splitHeads;
+
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
-import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layer.Start;
+import io.flowcut.activities.models.layers.Layers;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
+import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,8 +56,9 @@ final class DeformableEncoder extends Layer {
         }
         NDArray value = NDArrays.concat(tokens, 1);
         NDArray place = NDArrays.concat(places, 1);
+        Geometry geometry = Geometry.of(pass, shapes);
         for (DeformableLayer layer : layers) {
-            value = layer.encode(pass, value, place, shapes);
+            value = pass.apart(value, (part, before) -> layer.encode(part, before, place, geometry));
         }
         List<NDArray> encoded = new ArrayList<>();
         long from = 0;
@@ -67,7 +71,37 @@ final class DeformableEncoder extends Layer {
         return encoded;
     }
 
-    /** One layer of deformable attention over several levels (Zhu et al. 2021, equation 3), by gathering. */
+    /**
+     * Where the tokens lie, in the coordinates of {@link Layers#gridSample}. All layers share it, since each copy to a GPU waits for its work.
+     *
+     * @param shapes (N, C, h, w) of each level
+     * @param centres (S, 1, 1, 2): x and y of each token
+     * @param pixel (levels, 1, 2): the width and the height of a pixel of each level
+     */
+    record Geometry(List<Shape> shapes, NDArray centres, NDArray pixel) {
+        static Geometry of(Pass pass, List<Shape> shapes) {
+            int tokens =
+                    shapes.stream().mapToInt(shape -> (int) shape.size(2, 3)).sum();
+            FloatBuffer centres = FloatBuffer.allocate(2 * tokens);
+            FloatBuffer pixel = FloatBuffer.allocate(2 * shapes.size());
+            for (Shape shape : shapes) {
+                float across = 2f / shape.get(3);
+                float down = 2f / shape.get(2);
+                pixel.put(across).put(down);
+                for (int row = 0; row < shape.get(2); row++) {
+                    for (int column = 0; column < shape.get(3); column++) {
+                        centres.put((column + 0.5f) * across - 1).put((row + 0.5f) * down - 1);
+                    }
+                }
+            }
+            return new Geometry(
+                    shapes,
+                    pass.constant(centres.array(), tokens, 1, 1, 2),
+                    pass.constant(pixel.array(), shapes.size(), 1, 2));
+        }
+    }
+
+    /** One layer of deformable attention over several levels (Zhu et al. 2021, equation 3). */
     static final class DeformableLayer extends Layer {
         private static final int POINTS = 4;
         private static final int WIDENING = 4;
@@ -119,73 +153,45 @@ final class DeformableEncoder extends Layer {
         /**
          * @param tokens (N, S, C) in FLOAT32, all levels one after the other
          * @param places (1, S, C)
-         * @param shapes (N, C, h, w) of each level
          */
-        NDArray encode(Pass pass, NDArray tokens, NDArray places, List<Shape> shapes) {
-            NDArray value = norm.apply(pass, tokens.add(attend(pass, tokens, tokens.add(places), shapes)));
+        NDArray encode(Pass pass, NDArray tokens, NDArray places, Geometry geometry) {
+            NDArray value = norm.apply(pass, tokens.add(attend(pass, tokens, tokens.add(places), geometry)));
             NDArray changed = narrow.apply(pass, Activation.relu(widen.apply(pass, value)));
-            return feedNorm.apply(pass, value.add(Pass.exact(changed)));
+            return feedNorm.apply(pass, value.add(changed));
         }
 
-        private NDArray attend(Pass pass, NDArray tokens, NDArray query, List<Shape> shapes) {
-            long batch = tokens.getShape().get(0);
-            long count = tokens.getShape().get(1);
-            int levels = shapes.size();
-            long inner = channels / heads;
-            NDArray offset = Pass.exact(offsets.apply(pass, query)).reshape(batch, count, heads, levels, POINTS, 2);
-            NDArray weight = Pass.exact(weights.apply(pass, query))
-                    .reshape(batch, count, heads, (long) levels * POINTS)
-                    .softmax(3)
-                    .reshape(batch, count, heads, levels, POINTS);
-            NDArray value = Pass.exact(values.apply(pass, tokens))
-                    .reshape(batch, count, heads, inner)
-                    .transpose(0, 2, 1, 3);
-            NDArray own = pass.constant(centres(shapes, count), 1, count, 1, 1, 2);
-            NDArray sum = pass.manager().zeros(new Shape(batch, heads, count, inner));
+        private NDArray attend(Pass pass, NDArray tokens, NDArray query, Geometry geometry) {
+            long batch = tokens.size(0);
+            long count = tokens.size(1);
+            int levels = geometry.shapes().size();
+            // Each head of each image is sampled as an image of its own.
+            long images = batch * heads;
+            NDList grids = splitHeads(offsets.apply(pass, query), heads)
+                    .reshape(images, count, levels, POINTS, 2)
+                    .mul(geometry.pixel())
+                    .add(geometry.centres())
+                    .transpose(0, 2, 3, 1, 4)
+                    .split(levels, 1);
+            NDList shares = splitHeads(weights.apply(pass, query), heads)
+                    .swapAxes(2, 3)
+                    .softmax(2)
+                    .reshape(images, levels, POINTS, count)
+                    .split(levels, 1);
+            NDArray value = values.apply(pass, tokens).swapAxes(1, 2).reshape(images, -1, count);
+
+            NDArray sum = value.zerosLike();
             long from = 0;
             for (int level = 0; level < levels; level++) {
-                long height = shapes.get(level).get(2);
-                long width = shapes.get(level).get(3);
-                NDArray near = offset.get(":, :, :, " + level);
-                NDArray x =
-                        rows(EngineArrays.scale(near.get("..., 0"), 1.0 / width).add(own.get("..., 0")));
-                NDArray y = rows(
-                        EngineArrays.scale(near.get("..., 1"), 1.0 / height).add(own.get("..., 1")));
-                NDArray pixels = value.get(":, :, " + from + ":" + (from + height * width));
-                NDArray shares = rows(weight.get(":, :, :, " + level));
-                for (PointSampler.Corner corner : PointSampler.corners(x, y, height, width)) {
-                    Shape wide = new Shape(batch, heads, count * POINTS, inner);
-                    NDArray sampled = pixels.gather(corner.index().expandDims(3).broadcast(wide), 2);
-                    NDArray parts = sampled.mul(corner.share().mul(shares).expandDims(3));
-                    sum = sum.add(
-                            parts.reshape(batch, heads, count, POINTS, inner).sum(new int[] {3}));
+                Shape size = geometry.shapes().get(level).slice(2);
+                NDArray pixels =
+                        value.get(":, :, {}:{}", from, from + size.size()).reshape(new Shape(images, -1).addAll(size));
+                NDArray sampled = Layers.gridSample(pixels, grids.get(level).squeeze(1));
+                try (NDArray weighted = sampled.mul(shares.get(level))) {
+                    sum = sum.add(weighted.sum(new int[] {2}));
                 }
-                from += height * width;
+                from += size.size();
             }
-            NDArray joined = sum.transpose(0, 2, 1, 3).reshape(batch, count, channels);
-            return Pass.exact(result.apply(pass, joined));
-        }
-
-        /** (N, S, heads, points) to (N, heads, S * points). */
-        private NDArray rows(NDArray array) {
-            return array.transpose(0, 2, 1, 3).reshape(array.size(0), heads, -1);
-        }
-
-        /** The place of each token, x and y from 0 to 1. */
-        private static float[] centres(List<Shape> shapes, long count) {
-            float[] centres = new float[Math.toIntExact(2 * count)];
-            int at = 0;
-            for (Shape shape : shapes) {
-                long height = shape.get(2);
-                long width = shape.get(3);
-                for (int row = 0; row < height; row++) {
-                    for (int column = 0; column < width; column++) {
-                        centres[at++] = (column + 0.5f) / width;
-                        centres[at++] = (row + 0.5f) / height;
-                    }
-                }
-            }
-            return centres;
+            return result.apply(pass, sum.reshape(batch, channels, count).swapAxes(1, 2));
         }
     }
 }

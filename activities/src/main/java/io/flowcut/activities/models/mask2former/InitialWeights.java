@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -97,6 +98,16 @@ public record InitialWeights(Path file, JsonNode config, String source) {
                     + " is a whole Mask2Former, which needs --preset r50 or network.published=true");
         }
         return isWhole() ? Settings.with(network, Map.of("published", true)) : network;
+    }
+
+    /** Throws unless they fit a network. It needs no engine. */
+    void check(NetworkConfig settings) {
+        VideoMaskNetwork network = new VideoMaskNetwork(adapt(settings));
+        if (isWhole()) {
+            WeightsFile.check(file, network.shapes(), UnaryOperator.identity());
+        } else {
+            WeightsFile.check(file, network.pretrainedShapes(), this::nameInFile);
+        }
     }
 
     void loadInto(VideoMaskNetwork network) {

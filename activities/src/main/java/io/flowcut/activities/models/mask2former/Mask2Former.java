@@ -47,11 +47,13 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
     }
 
     @Override
-    public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
+    public String digestOfWeights(NetworkConfig network, ModelCache cache, FileSystem files) {
+        InitialWeights weights = InitialWeights.find(network.weights(), cache);
+        weights.check(network);
         try {
-            return Sha256.of(InitialWeights.find(weights, cache).file());
+            return Sha256.of(weights.file());
         } catch (IOException e) {
-            throw missingModel("network.weights: " + weights, "cannot be read: " + e.getMessage(), e);
+            throw missingModel("network.weights: " + network.weights(), "cannot be read: " + e.getMessage(), e);
         }
     }
 

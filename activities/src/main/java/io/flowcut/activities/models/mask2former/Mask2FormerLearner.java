@@ -49,7 +49,8 @@ public final class Mask2FormerLearner implements Learner {
     @Override
     public MaskLoss.Terms loss(Pass pass, long position, SplittableRandom random) {
         Batch batch = batches.get(position);
-        return new SetLoss(config.loop().lossPoints()).of(network.predict(pass, batch.input()), batch.clips(), random);
+        return new SetLoss(config.loop().lossPoints(), layout.published())
+                .of(pass, network.predict(pass, batch.input()), batch.clips(), random);
     }
 
     /** Reads a batch and looks for motion in it, which is the longer part, while the network is at work on the one before. */

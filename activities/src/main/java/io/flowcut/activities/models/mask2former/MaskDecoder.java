@@ -6,6 +6,7 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layer.Start;
 import io.flowcut.activities.models.layers.Layers;
@@ -80,7 +81,7 @@ final class MaskDecoder extends Layer {
         Shape size = pyramid.masks().getShape();
         Shape plane = new Shape(clips, frames, 1, size.get(2), size.get(3));
         MaskFeatures features = new MaskFeatures(
-                pyramid.masks().reshape(clips, frames, channels, size.get(2) * size.get(3)),
+                pass.compute(pyramid.masks()).reshape(clips, frames, channels, size.get(2) * size.get(3)),
                 pyramid.foreground().map(logits -> Pass.exact(logits).reshape(plane)),
                 new Shape(clips, frames, queries, size.get(2), size.get(3)));
         NDArray value = pass.exact(content).expandDims(0).broadcast(new Shape(clips, queries, channels));
@@ -89,8 +90,13 @@ final class MaskDecoder extends Layer {
         predict(pass, value, features, output);
         for (int i = 0; i < layers.size(); i++) {
             int level = i % LEVELS;
-            NDArray bias = bias(output.maskLogits().get(i), attended.get(level).getShape(), !published);
-            value = layers.get(i).decode(pass, value, asked, keys.get(level), tokens.get(level), bias);
+            NDArray masks = output.maskLogits().get(i);
+            DecoderLayer layer = layers.get(i);
+            value = pass.apart(value, (part, before) -> {
+                NDArray bias = bias(part.view(masks), attended.get(level).getShape(), !published);
+                return layer.decode(
+                        part, before, asked, part.view(keys.get(level)), part.view(tokens.get(level)), bias);
+            });
             predict(pass, value, features, output);
         }
         return output;
@@ -133,7 +139,7 @@ final class MaskDecoder extends Layer {
                 .swapAxes(1, 2)
                 .reshape(shape.get(0), shape.get(2), -1);
         NDArray everywhere = outside.min(new int[] {2}, true);
-        return outside.sub(everywhere).mul(NEVER);
+        return EngineArrays.scale(outside.sub(everywhere), NEVER);
     }
 
     /** Bilinear without antialiasing, which DJL lacks. For an even factor, that is the mean of the four pixels at the centre of each cell. */

@@ -2,6 +2,8 @@ package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.Shape;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.workflows.config.NetworkConfig;
@@ -32,12 +34,20 @@ final class VideoMaskNetwork extends Layer {
 
     /** The weights of the backbone that torchvision has. What looks at motion or at descriptors starts at random. */
     Map<String, NDArray> pretrainedArrays() {
-        Map<String, NDArray> arrays = backbone.arrays();
-        arrays.keySet().removeIf(name -> name.startsWith("motion.") || name.startsWith("look."));
-        return arrays;
+        return Maps.filterKeys(backbone.arrays(), VideoMaskNetwork::isPretrained);
+    }
+
+    Map<String, Shape> pretrainedShapes() {
+        return Maps.filterKeys(backbone.shapes(), VideoMaskNetwork::isPretrained);
+    }
+
+    private static boolean isPretrained(String weight) {
+        return !weight.startsWith("motion.") && !weight.startsWith("look.");
     }
 
     NetworkOutput predict(Pass pass, ClipInput.Values input) {
-        return masks.decode(pass, pixels.decode(pass, backbone.features(pass, input)), input.clips(), input.frames());
+        // As in Mask2Former, the pixel decoder stays in FLOAT32, since it overflows in FLOAT16.
+        PixelDecoder.Pyramid pyramid = pixels.decode(pass.inFloat32(), backbone.features(pass, input));
+        return masks.decode(pass, pyramid, input.clips(), input.frames());
     }
 }

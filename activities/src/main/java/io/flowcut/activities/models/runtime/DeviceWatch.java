@@ -33,6 +33,8 @@ public final class DeviceWatch {
     private final Set<Call> running = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
+    private volatile boolean hangs;
+
     /** Its seconds are counted, since a clock would also count the time in which the process was suspended. */
     private record Call(String what, Thread thread, AtomicInteger seconds) {}
 
@@ -52,6 +54,11 @@ public final class DeviceWatch {
     /** Why this process can no longer compute; empty while it can. */
     public Optional<String> failure() {
         return Optional.ofNullable(failure.get());
+    }
+
+    /** Whether the device has failed by a call that does not return. */
+    public boolean hangs() {
+        return hangs;
     }
 
     /** Notes that the process computes there from now on. */
@@ -76,6 +83,7 @@ public final class DeviceWatch {
             // to blame for that.
             if (call.thread().getState() == Thread.State.RUNNABLE
                     && call.seconds().incrementAndGet() > patienceSeconds()) {
+                hangs = true;
                 fail(call.what() + " has not returned for " + patienceSeconds() + " s");
             }
         }

@@ -10,6 +10,8 @@ import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.djl.pytorch.jni.JniUtils;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtProvider;
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Platform;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.natives.UserCache;
 import io.flowcut.workflows.error.ErrorType;
@@ -183,5 +185,12 @@ public final class Engines {
                 ? Optional.empty()
                 : Optional.of("ONNX Runtime cannot load its CUDA provider; install CUDA 12 and cuDNN 9, and add their"
                         + " folders to LD_LIBRARY_PATH");
+    }
+
+    /** Gives the native memory that is free back to the system. The C library would keep it for the thread that has used it. */
+    public static void releaseHostMemory() {
+        if (Platform.isLinux()) {
+            NativeLibrary.getInstance("c").getFunction("malloc_trim").invokeInt(new Object[] {0L});
+        }
     }
 }

@@ -40,8 +40,9 @@ public final class Scene implements Trainable {
     }
 
     @Override
-    public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
-        return EarlierModel.read(weights, NetworkConfig.SCENE, cache, files).digest();
+    public String digestOfWeights(NetworkConfig network, ModelCache cache, FileSystem files) {
+        return EarlierModel.read(network.weights(), NetworkConfig.SCENE, cache, files)
+                .digest();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -20,7 +21,8 @@ import java.util.function.Supplier;
  * @param encoder gives the tokens of an image; called by several threads
  * @param backbone its digest
  */
-record EchoedSamples(ClipSource clips, Function<byte[], float[]> encoder, String backbone, Scratch scratch) {
+record EchoedSamples(
+        ClipSource clips, Function<byte[], float[]> encoder, String backbone, Scratch scratch, Order order) {
 
     /** To be raised when the same clips and tokens are stored in another way. */
     private static final int VERSION = 3;
@@ -36,7 +38,7 @@ record EchoedSamples(ClipSource clips, Function<byte[], float[]> encoder, String
                 StepKey.of("encoded sample", VERSION).input(clips.digest()).input(backbone);
         List<Supplier<byte[]>> samples = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            long index = index(position + i);
+            long index = order.index(position + i);
             String name = key.input("clip " + index).hex();
             Optional<byte[]> known = scratch.read(name);
             if (known.isPresent()) {
@@ -60,11 +62,41 @@ record EchoedSamples(ClipSource clips, Function<byte[], float[]> encoder, String
         return encoded;
     }
 
-    /** The clip at a position. The first pass through a block is in order, because clips are read ahead. */
-    static long index(long position) {
-        long pass = position / BLOCK;
-        int within = (int) (position % BLOCK);
-        return pass / ECHOES * BLOCK
-                + (pass % ECHOES == 0 ? within : new SeededRandom(pass).permutation(BLOCK)[within]);
+    /** When a sample is first used, and when again. New clips come in their order, because they are read ahead. */
+    enum Order {
+        /** A block of new samples, and then the same block shuffled again and again. */
+        BLOCKS {
+            @Override
+            long index(long position) {
+                long pass = position / BLOCK;
+                int within = (int) (position % BLOCK);
+                return pass / ECHOES * BLOCK
+                        + (pass % ECHOES == 0 ? within : new SeededRandom(pass).permutation(BLOCK)[within]);
+            }
+        },
+
+        /** A few new samples, and then random ones of the last block. So the training keeps one speed, from which the time left can be told. */
+        STEADY {
+            @Override
+            long index(long position) {
+                if (position < FIRST) {
+                    return position;
+                }
+                long known = FIRST + (position - FIRST) / (RUN * ECHOES) * RUN;
+                long within = (position - FIRST) % (RUN * ECHOES);
+                return within < RUN
+                        ? known + within
+                        : new SplittableRandom(position).nextLong(Math.max(0, known + RUN - BLOCK), known + RUN);
+            }
+        };
+
+        /** New samples before the first echo. */
+        private static final int FIRST = 32;
+
+        /** New samples in a row, which are encoded side by side. */
+        private static final int RUN = 8;
+
+        /** The clip at a position. */
+        abstract long index(long position);
     }
 }

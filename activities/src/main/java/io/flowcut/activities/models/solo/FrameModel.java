@@ -1,14 +1,18 @@
 package io.flowcut.activities.models.solo;
 
 import com.google.common.primitives.Bytes;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
@@ -16,6 +20,7 @@ import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,21 +28,41 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A trained model that is one ONNX graph, whose outputs are the scores, masks and classes of instances. It sees single frames.
  */
 public final class FrameModel implements InstanceModel {
+    private static final Logger LOG = LoggerFactory.getLogger(FrameModel.class);
+
+    /** Duplicates are suppressed after the limit has been applied, so a full model leaves some of its places empty. */
+    private static final double FULL = 0.9;
+
+    private final AtomicBoolean warned = new AtomicBoolean();
     private final Summary summary;
     private final int height;
     private final int width;
     private final Network<Graph> network;
+
+    /** Where there is one, {@link #network} is only the backbone. */
+    private final Optional<Network<Graph>> head;
+
     private final Masks masks;
 
-    public FrameModel(Summary summary, int height, int width, Network<Graph> network, Masks masks) {
+    private FrameModel(
+            Summary summary,
+            int height,
+            int width,
+            Network<Graph> network,
+            Optional<Network<Graph>> head,
+            Masks masks) {
+        this.head = head;
         this.summary = summary;
         this.height = height;
         this.width = width;
@@ -69,8 +94,47 @@ public final class FrameModel implements InstanceModel {
     /** Loads the graph of a model folder, which may go afterwards. */
     public static FrameModel open(String name, Path folder, Summary summary, ModelRuntime runtime, Masks masks) {
         NetworkConfig sizes = ModelDescription.read(folder).network();
-        Network<Graph> network = runtime.network(name, folder.resolve(ModelDescription.GRAPH));
-        return new FrameModel(summary, sizes.height(), sizes.width(), network, masks);
+        Path graph = folder.resolve(ModelDescription.GRAPH);
+        if (!summary.staged()) {
+            return new FrameModel(
+                    summary, sizes.height(), sizes.width(), runtime.network(name, graph), Optional.empty(), masks);
+        }
+        try (WorkFolder work = new WorkFolder()) {
+            Path backbone = work.path().resolve("backbone.onnx");
+            Path head = work.path().resolve("head.onnx");
+            SoloGraph.divide(graph, sizes, backbone, head);
+            return new FrameModel(
+                    summary,
+                    sizes.height(),
+                    sizes.width(),
+                    runtime.network(name, backbone),
+                    Optional.of(runtime.network(name, head)),
+                    masks);
+        }
+    }
+
+    @Override
+    public Optional<Stages> stages() {
+        return head.map(second -> new Stages() {
+            @Override
+            public Tensor tokens(RgbImage image) {
+                Tensor tokens = network.run("a frame", graph -> graph.run(image.pixels(), 1, height, width, 3))
+                        .get(1);
+                return new Tensor(
+                        new long[] {height / SoloHead.PATCH, width / SoloHead.PATCH, tokens.length(2)},
+                        tokens.values());
+            }
+
+            @Override
+            public List<FrameObject> objects(RgbImage image, Tensor tokens, FrameSize size, double minScore) {
+                long[] inRow = {1, (long) tokens.length(0) * tokens.length(1), tokens.length(2)};
+                List<Tensor> inputs = List.of(
+                        new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(image), height, width),
+                        new Tensor(inRow, tokens.values()));
+                return read(second.run("a frame", graph -> graph.run(inputs)), size.width(), size.height(), minScore)
+                        .get(0);
+            }
+        });
     }
 
     @Override
@@ -81,6 +145,7 @@ public final class FrameModel implements InstanceModel {
     @Override
     public void close() {
         network.close();
+        head.ifPresent(Network::close);
     }
 
     /** The instances of frames of one size, as disjoint masks of the given size. */
@@ -89,12 +154,34 @@ public final class FrameModel implements InstanceModel {
         byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
         List<Tensor> outputs = network.run(
                 frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
+        return read(
+                head.map(second -> second.run(frames.size() + " frames", graph -> graph.run(outputs)))
+                        .orElse(outputs),
+                maskWidth,
+                maskHeight,
+                minScore);
+    }
+
+    private List<List<FrameObject>> read(List<Tensor> outputs, int maskWidth, int maskHeight, double minScore) {
+        warnIfFull(outputs.get(0), minScore);
         float[] classes = outputs.get(2).values();
-        return IntStream.range(0, frames.size())
+        return IntStream.range(0, outputs.get(0).length(0))
                 .mapToObj(frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight).entrySet().stream()
                         .map(one -> one.getValue().with(null, className(classes, one.getKey()), null))
                         .toList())
                 .toList();
+    }
+
+    private void warnIfFull(Tensor scores, double minScore) {
+        int room = scores.length(1);
+        boolean full = IntStream.range(0, scores.length(0))
+                .anyMatch(frame -> scores.values()[frame * room + (int) (FULL * room)]
+                        > Math.max(minScore, PredictionConfig.DEFAULT.minScore()));
+        if (full && !warned.getAndSet(true)) {
+            LOG.warn(
+                    "the model finds at most {} objects in a frame, and there may be more; train it with a higher network.queries",
+                    room);
+        }
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.flowcut.activities.models.solo;
 
-import static io.flowcut.workflows.error.FlowCutException.missingModel;
-
 import ai.djl.ndarray.NDManager;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
@@ -13,9 +11,7 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.workflows.config.NetworkConfig;
-import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -33,21 +29,9 @@ public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
         return new FrozenBackbone(model.card(), model.use().sha256(), exporter);
     }
 
-    /**
-     * A DINOv2 that {@code flowcut models add} brought from the hub.
-     *
-     * @throws FlowCutException of type MissingModel when it is another kind of model
-     */
+    /** A DINOv2 that {@code flowcut models add} brought from the hub. */
     static FrozenBackbone of(ModelFolder folder, Engines engines) {
-        boolean isDinov2 = folder.engine() == ModelFolder.Engine.WEIGHTS
-                && Dinov2Network.ARCHITECTURE
-                        .hub()
-                        .types()
-                        .contains(TransformersConfig.type(TransformersConfig.beside(folder.modelFile())));
-        if (!isDinov2) {
-            throw missingModel(
-                    "network.weights: " + folder.path(), "not a DINOv2 from the hub, such as facebook/dinov2-base");
-        }
+
         return new FrozenBackbone(folder.card(), folder.digest(), (images, rows, columns) -> {
             folder.checkDigest();
             NDManager manager = engines.load(Engines.PYTORCH).newBaseManager(ComputeDevice.CPU.djl());

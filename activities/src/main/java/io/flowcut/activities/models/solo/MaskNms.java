@@ -9,21 +9,12 @@ import java.util.Map;
  * Non-maximum suppression as ONNX operators, so that a served model returns each object once. Where the head predicts boxes, these are
  * compared first, which separates neighbours better and leaves only a few masks to compute.
  */
-final class MaskNms {
-    /** IoU of boxes from which the better one suppresses the other, and from which they vote together. */
-    private static final double OVERLAPPING_BOXES = 0.55;
-
-    private static final double SAME_BOX = 0.6;
+record MaskNms(SoloRecipe.Suppression limits) {
 
     /** Patches whose masks have this IoU show the same object. */
     private static final double SAME = 0.6;
 
-    /** A mask is suppressed when this share of it lies in a better one. */
-    private static final double COVERED = 0.6;
-
     private static final double EPSILON = 1e-3;
-
-    private MaskNms() {}
 
     /**
      * The instances of B images, the best first.
@@ -51,12 +42,14 @@ final class MaskNms {
          * @param votes (B, K, K): the weight of that of the column in the vote for that of the row
          * @param count at most K; the score is 0 where there are fewer
          */
-        Candidates best(Value suppresses, Value votes, int count) {
+        Candidates best(Value suppresses, Value votes, int count, int rounds) {
             OnnxGraph graph = scores.graph();
-            Value suppressed =
-                    scores.transpose(0, 2, 1).greater(scores).mul(suppresses).apply("ReduceMax", graph.integers(-1));
-            List<Value> best = scores.mul(graph.constant(1).sub(suppressed))
-                    .apply("TopK", 2, Map.of("axis", 1), graph.integers(count));
+            Value byBetter = scores.transpose(0, 2, 1).greater(scores).mul(suppresses);
+            Value kept = graph.constant(1).sub(byBetter.apply("ReduceMax", graph.integers(-1)));
+            for (int round = 1; round < rounds; round++) {
+                kept = graph.constant(1).sub(byBetter.matMul(kept)).apply("Relu");
+            }
+            List<Value> best = scores.mul(kept).apply("TopK", 2, Map.of("axis", 1), graph.integers(count));
             Value chosen = votes.apply("GatherND", Map.of("batch_dims", 1), best.get(1));
             Value voters = chosen.div(chosen.sum().add(graph.constant(Float.MIN_NORMAL)));
             return new Candidates(best.get(0), voters.matMul(kernels), voters.matMul(classes));
@@ -64,7 +57,7 @@ final class MaskNms {
     }
 
     /** @param count at most the number of patches */
-    static Instances export(SoloHead.Output<Value> head, int count) {
+    Instances export(SoloHead.Output<Value> head, int count) {
         Value scores = head.objectness().apply("Sigmoid").mul(head.quality().apply("Sigmoid"));
         Candidates all = new Candidates(scores, head.kernels(), head.classes().apply("Softmax"));
         Candidates best;
@@ -81,7 +74,7 @@ final class MaskNms {
         return new Instances(bestScores, best.kernels().matMul(head.features().reshape(0, 0, -1)), best.classes());
     }
 
-    private static Candidates byBoxes(Candidates all, SoloHead.Boxes<Value> boxes, int count) {
+    private Candidates byBoxes(Candidates all, SoloHead.Boxes<Value> boxes, int count) {
         OnnxGraph graph = all.scores().graph();
         List<Value> from = boxes.from().split(2, 1, 1);
         List<Value> to = boxes.to().split(2, 1, 1);
@@ -89,8 +82,9 @@ final class MaskNms {
         Value areas = to.get(0).sub(from.get(0)).mul(to.get(1).sub(from.get(1)));
         Value iou = shared.div(areas.add(areas.transpose(0, 2, 1)).sub(shared));
         Value weights = all.scores().mul(all.scores()).transpose(0, 2, 1);
-        Value suppresses = iou.greater(graph.constant(OVERLAPPING_BOXES));
-        return all.best(suppresses, iou.greater(graph.constant(SAME_BOX)).mul(weights), count);
+        Value suppresses = iou.greater(graph.constant(limits.overlappingBoxes()));
+        return all.best(
+                suppresses, iou.greater(graph.constant(limits.sameBox())).mul(weights), count, limits.rounds());
     }
 
     /** The length that each pair of intervals has in common: (B, K, 1) to (B, K, K). */
@@ -100,7 +94,7 @@ final class MaskNms {
                 .apply("Relu");
     }
 
-    private static Candidates byMasks(Candidates all, Value features, int count) {
+    private Candidates byMasks(Candidates all, Value features, int count) {
         OnnxGraph graph = features.graph();
         Value probabilities = all.kernels().matMul(features.reshape(0, 0, -1)).apply("Sigmoid");
         Value inside = probabilities.greater(graph.constant(0.5));
@@ -111,6 +105,6 @@ final class MaskNms {
         Value unions = areas.add(areas.transpose(0, 2, 1)).sub(shared);
         Value votes = shared.greater(unions.mul(graph.constant(SAME))).mul(scores.transpose(0, 2, 1));
         Candidates scored = new Candidates(scores, all.kernels(), all.classes());
-        return scored.best(shared.greater(areas.mul(graph.constant(COVERED))), votes, count);
+        return scored.best(shared.greater(areas.mul(graph.constant(limits.covered()))), votes, count, limits.rounds());
     }
 }

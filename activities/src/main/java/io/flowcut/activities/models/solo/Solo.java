@@ -1,12 +1,16 @@
 package io.flowcut.activities.models.solo;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -16,6 +20,7 @@ import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -48,16 +53,29 @@ public final class Solo implements Trainable {
 
     /** @param weights a name in the model cache, a model folder, or the hub's name of a model that was added */
     private static ModelFolder folder(String weights, ModelCache cache) {
-        return cache.find(
-                ModelCache.withoutPublisher(weights),
-                Dinov2Network.ARCHITECTURE.hub().names());
+        Architecture.Hub dinov2 = Dinov2Network.ARCHITECTURE.hub();
+        ModelFolder folder = cache.find(ModelCache.withoutPublisher(weights), dinov2.names());
+        if (folder.engine() != ModelFolder.Engine.WEIGHTS
+                || !dinov2.types().contains(TransformersConfig.type(TransformersConfig.beside(folder.modelFile())))) {
+            throw missingModel(
+                    "network.weights: " + folder.path(), "not a DINOv2 from the hub, such as facebook/dinov2-base");
+        }
+        return folder;
     }
 
     @Override
-    public String digestOfWeights(String weights, ModelCache cache, FileSystem files) {
-        return earlier(weights, cache, files)
-                .map(EarlierModel::digest)
-                .orElseGet(() -> folder(weights, cache).digest());
+    public String digestOfWeights(NetworkConfig network, ModelCache cache, FileSystem files) {
+        Optional<EarlierModel> earlier = earlier(network.weights(), cache, files);
+        NetworkConfig first =
+                earlier.map(model -> model.description().network()).orElse(network);
+        if (first.predictsBoxes() != network.predictsBoxes()) {
+            throw FlowCutException.config(
+                    "network.weights: " + network.weights() + " has another head; set network.head=" + first.head());
+        }
+        Optional<ModelFolder> backbone =
+                Optional.of(first.weights()).filter(name -> !name.isEmpty()).map(name -> folder(name, cache));
+        return earlier.map(EarlierModel::digest)
+                .orElseGet(() -> backbone.orElseThrow().digest());
     }
 
     @Override
@@ -69,7 +87,13 @@ public final class Solo implements Trainable {
     public Summary summary(Path folder, String digest) {
         ModelDescription description = ModelDescription.read(folder);
         boolean finalMasks = description.network().predictsBoxes();
-        return new Summary(digest, true, description.classes(), finalMasks, /* ofScene= */ false);
+        return new Summary(
+                digest,
+                true,
+                description.classes(),
+                finalMasks,
+                /* ofScene= */ false,
+                /* staged= */ finalMasks && description.recipe() > 0);
     }
 
     @Override

@@ -1,9 +1,14 @@
 package io.flowcut.activities.models.solo;
 
+import static io.flowcut.workflows.error.FlowCutException.missingModel;
+
+import ai.onnx.proto.OnnxMl.GraphProto;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
+import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.workflows.config.NetworkConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,6 +23,11 @@ public final class SoloGraph {
     public static final String CLASSES = "classes";
 
     private static final String BATCH = "batch";
+
+    /** A model is cut in two at these names, for inference and for the shipped instance network. */
+    private static final String HEAD_IMAGES = "head_images";
+
+    private static final String HEAD_TOKENS = "head_tokens";
 
     /** Added to the logits of a mask, times the square of what its score lacks. Poor pseudo-labels lose feet and heads, and so do the masks learned from them. */
     private static final double MASK_BIAS = 4;
@@ -39,16 +49,21 @@ public final class SoloGraph {
     }
 
     /** Writes the whole model, with the names of its classes as a JSON list in its metadata. */
-    static void write(Path file, NetworkConfig config, FrozenBackbone backbone, SoloHead head, List<String> classes) {
+    static void write(
+            Path file,
+            NetworkConfig config,
+            FrozenBackbone backbone,
+            SoloHead head,
+            MaskNms nms,
+            List<String> classes) {
         OnnxGraph graph = new OnnxGraph("flowcut");
         Value images = images(graph, config);
         Value tokens = backbone.export(images, config);
         int count = instances(config);
         int height = config.height() / SoloHead.STRIDE;
         int width = config.width() / SoloHead.STRIDE;
-        // The shipped instance network is cut out of a model at these names.
-        MaskNms.Instances found =
-                MaskNms.export(head.export(images.named("head_images"), tokens.named("head_tokens")), count);
+
+        MaskNms.Instances found = nms.export(head.export(images.named(HEAD_IMAGES), tokens.named(HEAD_TOKENS)), count);
         graph.output(SCORES, found.scores(), BATCH, count);
         Value masks = found.masks().named("head_masks");
         if (config.predictsBoxes()) {
@@ -59,6 +74,27 @@ public final class SoloGraph {
         graph.output(CLASSES, found.classes(), BATCH, count, classes.size());
         graph.metadata(CLASSES, Json.COMPACT.valueToTree(classes).toString());
         graph.write(file);
+    }
+
+    /** Writes the two halves of a model. The outputs of the first, images and tokens, are the inputs of the second. */
+    static void divide(Path model, NetworkConfig config, Path backbone, Path head) {
+        GraphProto whole;
+        try {
+            whole = OnnxSignature.model(model)
+                    .orElseThrow(() -> missingModel(model, "not an ONNX file"))
+                    .getGraph();
+        } catch (IOException e) {
+            throw missingModel(model, "cannot be read: " + e.getMessage(), e);
+        }
+        OnnxGraph first = new OnnxGraph("flowcut");
+        first.bytesInput(INPUT, BATCH, "height", "width", 3);
+        first.excerpt(whole, HEAD_IMAGES, HEAD_TOKENS);
+        first.write(backbone);
+        OnnxGraph second = new OnnxGraph("flowcut");
+        second.floatInput(HEAD_IMAGES, BATCH, 3, config.height(), config.width());
+        second.floatInput(HEAD_TOKENS, BATCH, patches(config), "channels");
+        second.excerpt(whole, SCORES, MASKS, CLASSES);
+        second.write(head);
     }
 
     /** The number of instances that the outputs have room for. */

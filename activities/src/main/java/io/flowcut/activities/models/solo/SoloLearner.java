@@ -39,14 +39,13 @@ import java.util.function.Supplier;
 
 /** Trains a {@link SoloHead} on the tokens of a frozen DINOv2, frame by frame. */
 public final class SoloLearner implements Learner {
-    /** Share of the channels of an image's tokens that are set to 0, so that the head does not learn its few objects by heart. */
-    private static final double DROPOUT = 0.15;
 
     /** Share of the steps in which a head that starts from random weights has no DropLoss. */
     private static final double UNTRUSTED = 0.15;
 
     private final NetworkConfig network;
     private final TrainingLoopConfig loop;
+    private final SoloRecipe recipe;
     private final NetworkConfig inference;
     private final List<String> classes;
     private final FrozenBackbone backbone;
@@ -55,7 +54,6 @@ public final class SoloLearner implements Learner {
     private final EchoedSamples samples;
     private final SoloHead head;
 
-    /** Loaded when a sample is first missing in the scratch folder. */
     private final Supplier<Network<Graph>> encoder = Suppliers.memoize(this::loadBackbone)::get;
 
     /** @param runtime closed with this */
@@ -73,11 +71,12 @@ public final class SoloLearner implements Learner {
                 .orElse(config.network());
         this.earlier = earlier;
         loop = config.loop();
+        recipe = SoloRecipe.of(loop);
         this.backbone = backbone;
         this.runtime = runtime;
         inference = Settings.with(clips.inference(network), Map.of("weights", network.weights()));
         classes = clips.classes();
-        samples = new EchoedSamples(clips, this::tokens, backbone.digest(), scratch);
+        samples = new EchoedSamples(clips, this::tokens, backbone.digest(), scratch, recipe.order());
         head = new SoloHead(network, backbone.width(), classes.size());
     }
 
@@ -97,6 +96,8 @@ public final class SoloLearner implements Learner {
 
     @Override
     public Layer start(NDManager manager) {
+        // Now, since the time that a session takes to open decides how long it is kept.
+        var unused = encoder.get();
         head.start(manager, loop.seed());
         if (earlier.isPresent()) {
             head.arrays().forEach((name, array) -> {
@@ -114,6 +115,11 @@ public final class SoloLearner implements Learner {
             }
         }
         return head;
+    }
+
+    @Override
+    public boolean usesMuon() {
+        return recipe.muon();
     }
 
     private String shippedWeights() {
@@ -144,14 +150,15 @@ public final class SoloLearner implements Learner {
         boolean trusted = earlier.isPresent()
                 || pretrained()
                 || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
-        return SoloLoss.of(head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
+        return SoloLoss.of(
+                recipe.loss(), head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
     }
 
     /** (B, 1, width): the factor of each channel. */
     private NDArray dropout(Pass pass, SplittableRandom random) {
         float[] factors = new float[loop.batch() * backbone.width()];
         for (int i = 0; i < factors.length; i++) {
-            factors[i] = random.nextDouble() < DROPOUT ? 0 : (float) (1 / (1 - DROPOUT));
+            factors[i] = random.nextDouble() < recipe.dropout() ? 0 : (float) (1 / (1 - recipe.dropout()));
         }
         return pass.constant(factors, loop.batch(), 1, backbone.width());
     }
@@ -159,10 +166,25 @@ public final class SoloLearner implements Learner {
     @Override
     public void export(Path folder, long step) {
         String input = "RGB bytes of any size";
-        new ModelDescription(ModelDescription.GRAPH_FORMAT, inference, 1, input, "", step, loop.seed(), classes)
-                .startedFrom(shippedWeights())
+        new ModelDescription(
+                        ModelDescription.GRAPH_FORMAT,
+                        inference,
+                        1,
+                        input,
+                        "",
+                        step,
+                        loop.seed(),
+                        classes,
+                        shippedWeights(),
+                        loop.recipe())
                 .write(folder);
-        SoloGraph.write(folder.resolve(ModelDescription.GRAPH), inference, backbone, head, classes);
+        SoloGraph.write(
+                folder.resolve(ModelDescription.GRAPH),
+                inference,
+                backbone,
+                head,
+                new MaskNms(recipe.suppression()),
+                classes);
     }
 
     @Override

@@ -28,10 +28,10 @@ import java.util.stream.IntStream;
  * the labelled objects. A complete frame keeps the full penalty, and so does a refuted pseudo-label. A doubtful one has none.
  */
 final class SoloLoss {
-    private static final double OBJECTNESS_WEIGHT = 10;
+
     private static final double CLASS_WEIGHT = 1;
     private static final double QUALITY_WEIGHT = 2;
-    private static final double BOX_WEIGHT = 5;
+
     private static final double MASK_WEIGHT = 1.5;
 
     /** How many pseudo-labels a corrected object outweighs. */
@@ -57,14 +57,10 @@ final class SoloLoss {
     /** Far from its box, a mask's gradients would be subnormal numbers, with which a CPU computes many times as slowly. */
     private static final float LOWEST_LOGIT = -15;
 
-    /** Masks that are compared in each image. Its objects take turns, except for the last few, which go by area: pasted crowds would leave a large object almost none. */
-    private static final int MASKS = 10;
-
-    private static final int BY_AREA = 4;
-
     private static final int CELLS = SoloHead.PATCH / SoloHead.STRIDE;
 
     private final SoloHead.Output<NDArray> output;
+    private final SoloRecipe.Loss recipe;
     private final int patches;
     private final int classCount;
     private final int width;
@@ -98,7 +94,8 @@ final class SoloLoss {
         }
     }
 
-    private SoloLoss(SoloHead.Output<NDArray> output) {
+    private SoloLoss(SoloRecipe.Loss recipe, SoloHead.Output<NDArray> output) {
+        this.recipe = recipe;
         this.output = output;
         patches = (int) output.classes().size(1);
         classCount = (int) output.classes().size(2);
@@ -120,13 +117,20 @@ final class SoloLoss {
      * @param random chooses the patches whose masks are compared
      */
     static MaskLoss.Terms of(
-            SoloHead.Output<NDArray> output, List<EncodedSample> samples, boolean trusted, SplittableRandom random) {
-        SoloLoss loss = new SoloLoss(output);
+            SoloRecipe.Loss recipe,
+            SoloHead.Output<NDArray> output,
+            List<EncodedSample> samples,
+            boolean trusted,
+            SplittableRandom random) {
+        SoloLoss loss = new SoloLoss(recipe, output);
         float[] predicted = output.objectness().toFloatArray();
         List<List<Extent>> extents = new ArrayList<>();
         for (int image = 0; image < samples.size(); image++) {
             EncodedSample sample = samples.get(image);
             extents.add(sample.targets().stream().map(loss::extent).toList());
+            if (recipe.calibrated() && sample.complete()) {
+                loss.weighBackground(image, extents.get(image));
+            }
             loss.assignPatches(image, extents.get(image));
             if (trusted && !sample.complete()) {
                 loss.drop(image, extents.get(image), predicted, sample.tokens());
@@ -159,6 +163,12 @@ final class SoloLoss {
         int least = fullest / 4;
         BinaryMask body = BinaryMask.where(width, pixels / width, pixel -> coverage[pixel] > least);
         return new Extent(target, covered, on, body.box().orElseThrow());
+    }
+
+    private void weighBackground(int image, List<Extent> extents) {
+        float weight =
+                (float) extents.stream().mapToDouble(Extent::weight).average().orElse(1);
+        Arrays.fill(patchWeights, image * patches, (image + 1) * patches, weight);
     }
 
     /** A patch that is on two objects goes to the one that needs it more. */
@@ -207,7 +217,7 @@ final class SoloLoss {
     private NDArray detection(int objectCount) {
         int objects = Math.max(1, objectCount);
         NDArray found = MaskLoss.crossEntropy(output.objectness(), like(output.objectness(), objectness));
-        NDArray sum = weighted(found, patchWeights, OBJECTNESS_WEIGHT / objectness.length)
+        NDArray sum = weighted(found, patchWeights, recipe.objectnessWeight() / objectness.length)
                 .sub(weighted(output.classes().logSoftmax(2), classWeights, CLASS_WEIGHT / objects));
         NDArray expected = like(output.quality(), quality);
         if (output.boxes().isPresent()) {
@@ -221,7 +231,7 @@ final class SoloLoss {
             NDArray iou = shared.div(union);
             // The generalised IoU (Rezatofighi et al., CVPR 2019) also has a gradient where boxes do not meet.
             NDArray generalised = iou.sub(hull.sub(union).div(hull));
-            sum = sum.add(weighted(generalised.neg().add(1), shares, BOX_WEIGHT / objects));
+            sum = sum.add(weighted(generalised.neg().add(1), shares, recipe.boxWeight() / objects));
             expected = expected.sqrt().mul(iou.stopGradient());
         }
         return sum.add(weighted(MaskLoss.crossEntropy(output.quality(), expected), shares, QUALITY_WEIGHT / objects));
@@ -230,7 +240,7 @@ final class SoloLoss {
     /** Cross entropy and dice of the masks of random patches. */
     private NDList maskTerms(List<List<Extent>> images, SplittableRandom random) {
         int batch = images.size();
-        long[] chosen = new long[batch * MASKS];
+        long[] chosen = new long[batch * recipe.masks()];
         float[] masks = new float[chosen.length * pixels];
         float[] weights = new float[chosen.length];
         // Turns the mean over the pixels of an image into the sum per pixel of the object.
@@ -241,11 +251,11 @@ final class SoloLoss {
             int first = random.nextInt(Math.max(1, extents.size()));
             List<Extent> byArea = new ArrayList<>();
             extents.forEach(extent -> byArea.addAll(Collections.nCopies(extent.on().length, extent)));
-            for (int i = 0; i < MASKS && !extents.isEmpty(); i++, count++) {
-                Extent extent = i < MASKS - BY_AREA
+            for (int i = 0; i < recipe.masks() && !extents.isEmpty(); i++, count++) {
+                Extent extent = i < recipe.masks() - recipe.byArea()
                         ? extents.get((first + i) % extents.size())
                         : byArea.get(random.nextInt(byArea.size()));
-                int row = image * MASKS + i;
+                int row = image * recipe.masks() + i;
                 chosen[row] = extent.on()[random.nextInt(extent.on().length)];
                 weights[row] = extent.weight();
                 float area = LEAST_AREA;
@@ -257,8 +267,8 @@ final class SoloLoss {
             }
         }
         NDArray kernels = output.kernels();
-        NDArray rows = EngineArrays.create(kernels.getManager(), chosen, new Shape(batch, MASKS, 1));
-        NDArray products = kernels.gather(rows.broadcast(batch, MASKS, kernels.size(2)), 1)
+        NDArray rows = EngineArrays.create(kernels.getManager(), chosen, new Shape(batch, recipe.masks(), 1));
+        NDArray products = kernels.gather(rows.broadcast(batch, recipe.masks(), kernels.size(2)), 1)
                 .matMul(output.features().reshape(batch, -1, pixels));
         NDArray logits = EngineArrays.atLeast(products, LOWEST_LOGIT);
         NDArray truth = like(logits, masks);
@@ -267,7 +277,19 @@ final class SoloLoss {
         NDArray errors = entropy.mul(like(entropy, perArea)).add(1).log();
         return new NDList(
                 weighted(errors, weights, MASK_WEIGHT / Math.max(1, count)),
-                weighted(MaskLoss.dice(logits, truth), weights, MaskLoss.DICE_WEIGHT / Math.max(1, count)));
+                weighted(
+                        recipe.calibrated() ? squaredDice(logits, truth) : MaskLoss.dice(logits, truth),
+                        weights,
+                        MaskLoss.DICE_WEIGHT / Math.max(1, count)));
+    }
+
+    /** One less the dice coefficient of Milletari et al. (V-Net, 2016): (B, M, pixels) to (B, M). */
+    private static NDArray squaredDice(NDArray logits, NDArray truth) {
+        int[] axis = {2};
+        NDArray inside = Activation.sigmoid(logits);
+        NDArray common = inside.mul(truth).sum(axis);
+        NDArray both = inside.square().sum(axis).add(truth.square().sum(axis));
+        return common.add(common).add(1).div(both.add(1)).neg().add(1);
     }
 
     private static NDArray area(NDArray from, NDArray to) {

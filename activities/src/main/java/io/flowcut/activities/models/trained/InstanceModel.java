@@ -1,6 +1,8 @@
 package io.flowcut.activities.models.trained;
 
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.objects.FrameObject;
@@ -19,9 +21,34 @@ public interface InstanceModel extends AutoCloseable {
      * @param classes the names of the classes that its objects may have
      * @param finalMasks whether its masks are good enough to be tracked from key frames
      * @param ofScene whether it knows one scene, and is fast enough for every frame
+     * @param staged whether it has {@link Stages}
      */
     record Summary(
-            String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks, boolean ofScene) {}
+            String digest,
+            boolean seesSingleFrames,
+            List<String> classes,
+            boolean finalMasks,
+            boolean ofScene,
+            boolean staged) {
+
+        public Summary(
+                String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks, boolean ofScene) {
+            this(digest, seesSingleFrames, classes, finalMasks, ofScene, /* staged= */ false);
+        }
+    }
+
+    /** The costly backbone and the cheap head of a model, for images of the model's size. Thread-safe. */
+    interface Stages {
+        /** (rows, columns, width). */
+        Tensor tokens(RgbImage image);
+
+        /** The objects of an image with these tokens, as disjoint masks of a size. */
+        List<FrameObject> objects(RgbImage image, Tensor tokens, FrameSize size, double minScore);
+    }
+
+    default Optional<Stages> stages() {
+        return Optional.empty();
+    }
 
     /**
      * Takes the frames of one video through the model.

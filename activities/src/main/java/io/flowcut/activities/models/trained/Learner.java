@@ -29,4 +29,9 @@ public interface Learner extends AutoCloseable {
 
     @Override
     void close();
+
+    /** Whether the optimizer orthogonalises the updates of its hidden layers. */
+    default boolean usesMuon() {
+        return false;
+    }
 }

@@ -23,6 +23,7 @@ import java.util.List;
  * @param look digest of the checkpoint that its patch descriptors came from; empty for a network without them
  * @param classes the names of the classes that it tells apart, in the order of its outputs; none for a Mask2Former
  * @param initialWeights where the shipped weights, or the pretrained ones of a Mask2Former, came from, and what they learned from; empty without any
+ * @param recipe the {@code training.recipe} of a default model; else 0
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
@@ -35,7 +36,8 @@ public record ModelDescription(
         long step,
         int seed,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> classes,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String initialWeights) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String initialWeights,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int recipe) {
     /** Name of the description in a model folder. */
     public static final String FILE = "model.json";
 
@@ -68,13 +70,13 @@ public record ModelDescription(
             long step,
             int seed,
             List<String> classes) {
-        this(format, network, clipFrames, input, look, step, seed, classes, "");
+        this(format, network, clipFrames, input, look, step, seed, classes, "", 0);
     }
 
     /** The network that gives it its patch descriptors is named as well. */
     public ModelDescription startedFrom(String weights) {
         String all = look.isEmpty() ? weights : (weights + " " + ShippedModel.OBJECTNESS.provenance()).strip();
-        return new ModelDescription(format, network, clipFrames, input, look, step, seed, classes, all);
+        return new ModelDescription(format, network, clipFrames, input, look, step, seed, classes, all, recipe);
     }
 
     /**

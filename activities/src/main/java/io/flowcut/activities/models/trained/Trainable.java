@@ -26,9 +26,9 @@ public interface Trainable {
     /**
      * The digest of what {@code network.weights} names, which is not empty.
      *
-     * @throws FlowCutException of type MissingModel when that is not there
+     * @throws FlowCutException of type MissingModel when that is not there, and of type Config or BadInput when it does not fit the network
      */
-    String digestOfWeights(String weights, ModelCache cache, FileSystem files);
+    String digestOfWeights(NetworkConfig network, ModelCache cache, FileSystem files);
 
     /** The file of a model folder that inference needs beside {@link ModelDescription#FILE}. */
     String file();

@@ -13,6 +13,7 @@ import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.cuts.features.FeaturesStep;
 import io.flowcut.activities.propose.cuts.features.NetworkFeatures;
 import io.flowcut.activities.propose.cuts.ncut.NcutStep;
+import io.flowcut.activities.propose.cuts.ncut.NormalizedCut;
 import io.flowcut.activities.propose.foreground.MovingTokens;
 import io.flowcut.activities.segment.CrfSegmenter;
 import io.flowcut.activities.segment.Segmenter;
@@ -36,6 +37,7 @@ import java.util.function.Supplier;
  * Proposes the normalised cuts of each frame, on the features of a network, as the paper does.
  *
  * @param network the identity of the features
+ * @param cuts MaskCut's for the paper's features of the flow's image, and recursive ones for velocities
  */
 public record CutProposer(
         PipelineConfig config,
@@ -43,7 +45,8 @@ public record CutProposer(
         Segmenter segmenter,
         String network,
         List<ModelUse> models,
-        boolean asksWhatMoves)
+        boolean asksWhatMoves,
+        NormalizedCut cuts)
         implements Proposer {
     /** To be raised when records change although the network and the settings do not. */
     private static final int FEATURES_VERSION = 2;
@@ -62,7 +65,14 @@ public record CutProposer(
             List<ModelUse> models = features.model().stream().toList();
             // Where flow was estimated to one side, nobody can tell what moves from what cannot be followed.
             boolean asksWhatMoves = features.asksWhatMoves() && !FramePairing.isForwardOnly(config);
-            return Optional.of(new CutProposer(config, runtime, crf, features.identity(), models, asksWhatMoves));
+            return Optional.of(new CutProposer(
+                    config,
+                    runtime,
+                    crf,
+                    features.identity(),
+                    models,
+                    asksWhatMoves,
+                    new NormalizedCut(config.ncut(), features.asksWhatMoves())));
         }
     }
 
@@ -119,8 +129,7 @@ public record CutProposer(
     }
 
     private StepStats cut(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
-        Supplier<NcutStep> cutting =
-                () -> new NcutStep(Records.open(host.scratch(), features(keys, frames)), config.ncut());
+        Supplier<NcutStep> cutting = () -> new NcutStep(Records.open(host.scratch(), features(keys, frames)), cuts);
         return host.runner().run(key(keys, frames), frames, cutting, host.store(), progress);
     }
 

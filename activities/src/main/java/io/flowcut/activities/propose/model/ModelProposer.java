@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.model;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -22,6 +23,8 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.Blob;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -33,6 +36,7 @@ import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -59,7 +63,7 @@ public final class ModelProposer implements Proposer {
             segmenter = FinalMasks.BY_CHUNK;
         } else if (!inKeyFrames) {
             segmenter = CrfSegmenter.of(all, grid);
-        } else if (summary.ofScene()) {
+        } else if (summary.ofScene() || summary.staged()) {
             segmenter = KeyFrameSegmenter.ofMasks(networks.runtime());
         } else {
             segmenter = KeyFrameSegmenter.refining(all.crf(), networks.runtime());
@@ -86,7 +90,9 @@ public final class ModelProposer implements Proposer {
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        String identity = summary.digest() + (findsIndividuals() ? " with colours" : "");
+        String identity = summary.digest()
+                + (findsIndividuals() ? " with colours" : "")
+                + (summary.staged() ? " in stages " + StagedPrediction.VERSION : "");
         StepKey key = PredictStep.key(keys.video(), chunk, config, identity);
         return inKeyFrames
                 ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
@@ -104,6 +110,9 @@ public final class ModelProposer implements Proposer {
         int count = all.fixed().count();
         if (findsIndividuals()) {
             return TrackingRules.INDIVIDUALS.dividing().counting(count);
+        }
+        if (summary.staged()) {
+            return TrackingRules.PROPAGATED.counting(count);
         }
         return (inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME).counting(count);
     }
@@ -144,6 +153,22 @@ public final class ModelProposer implements Proposer {
 
     private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
+        if (summary.staged()) {
+            VideoInfo worked = WorkingFrames.of(video);
+            Supplier<StagedPrediction> predicting = () -> {
+                NavigableSet<Integer> keyFrames = StagedPrediction.keyFrames(
+                        frames,
+                        VideoIndex.seconds(video, host.store()),
+                        keyFrames().rate());
+                return new StagedPrediction(
+                        model.open(),
+                        host.videos().apply(video),
+                        new FrameSize(worked.width(), worked.height()),
+                        keyFrames,
+                        config.minScore());
+            };
+            return host.runner().run(key(keys, frames), frames, predicting, host.store(), progress);
+        }
         if (inKeyFrames) {
             Supplier<DetectStep> detecting = () -> {
                 Detector detector = new TrainedDetector(model.open(), config.minScore(), object -> object);

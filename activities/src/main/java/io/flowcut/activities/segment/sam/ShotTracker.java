@@ -85,7 +85,8 @@ final class ShotTracker {
                     () -> follow(object, keys.tailSet(first.frame(), false)),
                     () -> follow(object, keys.headSet(first.frame(), false).descendingSet()));
             double score = score(object);
-if (!object.isPartOf(found) && score >= MatchingConfig.DEFAULT.minTrackScore()
+            if (!object.isPartOf(found)
+                    && score >= MatchingConfig.DEFAULT.minTrackScore()
                     && hasObjectness(frame -> object.at(frame).map(SamMask::mask))) {
                 found.add(new TrackedObject(prompt, first, object.masks(), score));
             }
@@ -151,8 +152,9 @@ if (!object.isPartOf(found) && score >= MatchingConfig.DEFAULT.minTrackScore()
                     .toList();
             Box expected =
                     Rle.union(around.stream().map(SamMask::mask).toList()).box();
-            List<SamMask> remembered = around.stream().filter(SamMask::isReliable).toList();
-object.add(follower(object).in(crops.of(frame, expected), remembered));
+            List<SamMask> remembered =
+                    around.stream().filter(SamMask::isReliable).toList();
+            object.add(follower(object).in(crops.of(frame, expected), remembered));
         }
     }
 

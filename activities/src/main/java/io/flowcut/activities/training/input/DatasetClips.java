@@ -29,6 +29,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -59,6 +60,9 @@ public final class DatasetClips implements ClipSource {
     /** The time of inference grows faster than the number of pixels; this takes four times as long. */
     private static final double LARGEST_ZOOM = 1.75;
 
+    /** The share of the images that get pasted crowds, for each object of an average frame. */
+    private static final double PASTED_PER_OBJECT = 0.1;
+
     private static final int SIZE_SAMPLES = 256;
     private static final int SMALL_DATASET = 2000;
 
@@ -81,6 +85,10 @@ public final class DatasetClips implements ClipSource {
     private final DatasetFrames frames;
     private final NetworkConfig inference;
     private final AugmentationConfig augmentation;
+
+    /** Whether annotated datasets count as complete. In the first recipe, a false object costs nothing there. */
+    private final boolean trustsAnnotation;
+
     private final long seed;
     private final int clipFrames;
     private final int height;
@@ -121,10 +129,12 @@ public final class DatasetClips implements ClipSource {
         NetworkConfig network = config.network();
         examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
-        inference = network.predictsBoxes()
-                ? sizedForObjects(network, dataset.load(Example.spread(examples, SIZE_SAMPLES)))
-                : network;
-        augmentation = config.augmentation().zoomed((double) inference.width() / network.width());
+        List<Example> samples =
+                network.predictsBoxes() ? dataset.load(Example.spread(examples, SIZE_SAMPLES)) : List.of();
+        inference = network.predictsBoxes() ? sizedForObjects(network, samples) : network;
+        AugmentationConfig zoomed = config.augmentation().zoomed((double) inference.width() / network.width());
+        augmentation = network.predictsBoxes() && config.loop().recipe() > 0 ? asCrowdedAs(samples, zoomed) : zoomed;
+        trustsAnnotation = config.loop().recipe() > 0;
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         height = network.height();
@@ -136,7 +146,7 @@ public final class DatasetClips implements ClipSource {
         }
         digest = StepKey.of("clips", VERSION)
                 .input(dataset.digest())
-                .input(clipFrames + " frames, seed " + seed)
+                .input(clipFrames + " frames, seed " + seed + (trustsAnnotation ? ", annotation is complete" : ""))
                 .config(network)
                 .config(augmentation)
                 .hex();
@@ -168,7 +178,7 @@ public final class DatasetClips implements ClipSource {
         }
     }
 
-    /** The network at its own size, or at a larger one if the objects are small. */
+    /** The network at its own size, or at a larger one if the objects are small, and with room for as many as there are. */
     private static NetworkConfig sizedForObjects(NetworkConfig network, List<Example> samples) {
         double[] shares = samples.stream()
                 .flatMap(example -> example.objects().stream())
@@ -180,7 +190,25 @@ public final class DatasetClips implements ClipSource {
         double zoom = Math.max(1, Math.min(LARGEST_ZOOM, LEAST_SIDE / side));
         int rows = (int) Math.round(zoom * network.height() / SoloHead.PATCH);
         int columns = (int) Math.round(zoom * network.width() / SoloHead.PATCH);
-        return network.sized(rows * SoloHead.PATCH, columns * SoloHead.PATCH);
+        int most = samples.stream()
+                .mapToInt(example -> example.objects().size())
+                .max()
+                .orElse(0);
+        // Another number than the default is the user's choice.
+        int queries = network.queries() == NetworkConfig.DEFAULT.queries() && most > network.queries()
+                ? Math.min(NetworkConfig.MOST_QUERIES, 2 * most)
+                : network.queries();
+        return Settings.with(
+                network.sized(rows * SoloHead.PATCH, columns * SoloHead.PATCH), Map.of("queries", queries));
+    }
+
+    /** Pasted crowds teach a model to part neighbours. In footage of a few objects, they only hide those that it should learn. */
+    private static AugmentationConfig asCrowdedAs(List<Example> samples, AugmentationConfig most) {
+        double objects = samples.stream()
+                .mapToInt(example -> example.objects().size())
+                .average()
+                .orElse(0);
+        return Settings.with(most, Map.of("copyPaste", Math.min(most.copyPaste(), PASTED_PER_OBJECT * objects)));
     }
 
     @Override
@@ -248,7 +276,9 @@ public final class DatasetClips implements ClipSource {
         if (augmentation.colour() > 0) {
             canvas.recolour(random, augmentation.colour());
         }
-        return canvas.clip(host.complete() || evidence.stream().allMatch(VideoEvidence.Frame::exhaustive));
+        return canvas.clip(host.complete()
+                || (trustsAnnotation && host.video().annotated())
+                || evidence.stream().allMatch(VideoEvidence.Frame::exhaustive));
     }
 
     /** Reads the frames of each video in their order, several videos at a time. Returns their number. */

@@ -5,7 +5,6 @@ import io.flowcut.activities.assembly.VideoEvidence.Window;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.evaluation.ModelCheck;
-import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment.SegmentObject;
@@ -35,7 +34,7 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
     private record Place(DatasetVideo video, int index) {}
 
     /** Step, time and samples are left to the caller. The average precision is that against the confirmed tracks. */
-    public Validation process(ValidationSamples samples, StepProgress progress) {
+    public Validation process(List<String> classes, ValidationSamples samples, StepProgress progress) {
         List<Place> all = dataset.videos().values().stream()
                 .flatMap(video -> IntStream.range(
                                 0, dataset.evidence(video).heldBack().size())
@@ -43,7 +42,7 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                 .toList();
         int count = Math.min(MOST_WINDOWS, all.size());
         DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
-        YtvisEvaluator.Clips clips = new YtvisEvaluator.Clips();
+        ValidationScores clips = new ValidationScores(classes);
         for (int i = 0; i < count; i++) {
             Place place = all.get((int) ((long) i * all.size() / count));
             Window window = dataset.evidence(place.video()).heldBack().get(place.index());
@@ -71,7 +70,7 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                 samples.offer(i, count, firstFrame(place.video(), window), found);
             }
         }
-        return SegmentValidation.of(clips, 0).scored(scores.getAverage());
+        return clips.result(0).scored(scores.getAverage());
     }
 
     /** What tracks have in some frames, which are counted from the first one of their window. */
@@ -83,7 +82,7 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                     .map(mask -> new TrackMask(mask.frame() - first, mask.mask(), mask.score()))
                     .toList();
             if (!masks.isEmpty()) {
-                parts.add(new Track(track.id(), track.score(), masks));
+                parts.add(new Track(track.id(), track.score(), masks, track.named()));
             }
         }
         return parts;

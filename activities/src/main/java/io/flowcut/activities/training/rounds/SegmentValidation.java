@@ -2,8 +2,6 @@ package io.flowcut.activities.training.rounds;
 
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.evaluation.ytvis.ApMetrics;
-import io.flowcut.activities.evaluation.ytvis.YtvisEvaluator;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
@@ -27,7 +25,6 @@ import io.flowcut.workflows.training.Validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -54,7 +51,7 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
     public Validation process(InstanceModel model, double minScore, ValidationSamples samples, Runnable alive) {
         List<Example> segments = Example.spread(dataset.val(), most);
         int count = segments.size();
-        YtvisEvaluator.Clips clips = new YtvisEvaluator.Clips();
+        ValidationScores clips = new ValidationScores(model.summary().classes());
         try (DatasetFrames frames =
                 new DatasetFrames(storage, model.objectness(), model.width(), model.height(), KEPT_BYTES)) {
             for (int i = 0; i < count; i++) {
@@ -73,12 +70,7 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
                 alive.run();
             }
         }
-        return of(clips, count);
-    }
-
-    static Validation of(YtvisEvaluator.Clips clips, int count) {
-        ApMetrics metrics = clips.metrics();
-        return new Validation(0, 0, metric(metrics, "AP50"), metric(metrics, "AP"), count, Optional.empty());
+        return clips.result(count);
     }
 
     /** The tracks of one clip, from its frame 0: by the identities that the model gives, or else by overlap. */
@@ -90,7 +82,7 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
             List<FrameObject> unknown = new ArrayList<>();
             for (FrameObject object : clip.get(t)) {
                 if (object.identity() == null) {
-                    unknown.add(new FrameObject(object.mask(), object.score()));
+                    unknown.add(new FrameObject(object.mask(), object.score()).with(null, object.category(), null));
                 } else {
                     identified
                             .computeIfAbsent(object.identity().number(), none -> new ArrayList<>())
@@ -104,11 +96,5 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
             tracks.add(new Track(tracks.size() + 1, masks.get(0).score(), masks));
         }
         return tracks;
-    }
-
-    /** Without a true object a metric is -1, and with no result its mean may not be defined. */
-    private static double metric(ApMetrics metrics, String name) {
-        double value = metrics.summary().getOrDefault(name, 0.0);
-        return Double.isFinite(value) ? Math.max(0, value) : 0;
     }
 }

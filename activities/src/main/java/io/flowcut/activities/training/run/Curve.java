@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -65,6 +67,15 @@ public final class Curve {
         static Point of(Validation metrics) {
             Map<String, Double> values = new HashMap<>(Map.of(AP50, metrics.ap50(), AP, metrics.ap()));
             metrics.score().ifPresent(score -> values.put(SCORE, score));
+            Set<String> taken = new HashSet<>();
+            metrics.classes().forEach((name, ap50) -> {
+                // The name of a metric is a column of a table, and to MLflow a path.
+                String safe = name.replaceAll("[^A-Za-z0-9_ -]", "_");
+                while (!taken.add(safe)) {
+                    safe += "_";
+                }
+                values.put("val/classes/" + safe + "/AP50", ap50);
+            });
             return new Point(metrics.step(), metrics.timeMillis(), values);
         }
     }

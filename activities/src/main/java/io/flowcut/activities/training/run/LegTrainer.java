@@ -76,6 +76,10 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
      */
     public LegResult run(LegRequest request, Consumer<LegHeartbeat> progress) {
         TrainingConfig fitted = request.config();
+        int reduced = request.from().report().map(StepReport::reducedBatch).orElse(0);
+        while (reduced > 0 && fitted.loop().batch() > reduced) {
+            fitted = withSmallerBatch(fitted);
+        }
         while (true) {
             try {
                 return run(request, fitted, progress);
@@ -129,8 +133,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
 
     /** A leg at work, and what it has brought since the last checkpoint. */
     private final class Leg {
-        /** Weight of the last step in the mean time of a step. */
-        private static final double NEWEST = 0.1;
+        /** The mean time of a step is mostly that of this share of the steps so far. It forgets the slow start, and steadies as the training goes on. */
+        private static final double RECENT = 0.2;
 
         private final long until;
         private final int batch;
@@ -219,10 +223,17 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         }
 
         private void note(StepReport step) {
-            double seconds = report.map(before -> before.seconds() + NEWEST * (step.seconds() - before.seconds()))
+            double newest = 1 / Math.max(1, RECENT * step.step());
+            double seconds = report.map(before -> before.seconds() + newest * (step.seconds() - before.seconds()))
                     .orElse(step.seconds());
             report = Optional.of(new StepReport(
-                    step.step(), step.loss(), step.terms(), step.learningRate(), step.gradientNorm(), seconds));
+                    step.step(),
+                    step.loss(),
+                    step.terms(),
+                    step.learningRate(),
+                    step.gradientNorm(),
+                    seconds,
+                    batch < loop.batch() ? batch : 0));
             if (step.step() % loop.logSteps() == 0 || step.step() == 1) {
                 Map<String, Double> values = new HashMap<>(clock.values());
                 values.put(Curve.LOSS, step.loss());

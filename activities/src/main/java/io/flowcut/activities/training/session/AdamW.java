@@ -11,6 +11,7 @@ import io.flowcut.activities.models.layers.Pass;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Adam with decoupled weight decay (Loshchilov and Hutter 2019), numbers as torch's AdamW. Scales, shifts and the learned
@@ -31,9 +32,14 @@ final class AdamW {
     private final Map<String, NDArray> moments = new LinkedHashMap<>();
     private final double weightDecay;
     private final double backboneRate;
+    private final boolean muon;
 
-    /** @param backboneRate factor of the rate for weights of the backbone */
-    AdamW(NDManager manager, Map<String, Parameter> weights, double weightDecay, double backboneRate) {
+    /**
+     * @param backboneRate factor of the rate for weights of the backbone
+     * @param muon whether the matrices that suit {@link Muon} get its updates instead
+     */
+    AdamW(NDManager manager, Map<String, Parameter> weights, double weightDecay, double backboneRate, boolean muon) {
+        this.muon = muon;
         this.manager = manager;
         this.weights = weights;
         this.weightDecay = weightDecay;
@@ -69,6 +75,10 @@ final class AdamW {
         double variancePart = Math.sqrt(1 - Math.pow(BETA2, (double) step));
         if (array.getShape().dimension() > 1 && CODES.stream().noneMatch(name::endsWith)) {
             array.muli(decay);
+        }
+        if (muon && Muon.suits(array.getShape())) {
+            Muon.update(array, Objects.requireNonNull(moments.get(MEAN + name)), rate, scale);
+            return array;
         }
         try (NDArray gradient = array.getGradient()) {
             // The engine's denominator lacks the correction of the variance, so rate and epsilon have it.

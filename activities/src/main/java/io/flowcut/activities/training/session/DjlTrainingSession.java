@@ -70,7 +70,7 @@ public final class DjlTrainingSession implements TrainingSession {
         Map<String, Parameter> trained = network.weights();
         trained.values().removeIf(weight -> !weight.requiresGradient());
         trained.values().forEach(weight -> weight.getArray().setRequiresGradient(true));
-        this.optimizer = new AdamW(manager, trained, loop.weightDecay(), loop.backboneRate());
+        this.optimizer = new AdamW(manager, trained, loop.weightDecay(), loop.backboneRate(), learner.usesMuon());
         this.lossScale = new LossScale(type);
     }
 
@@ -230,6 +230,8 @@ public final class DjlTrainingSession implements TrainingSession {
 
     @Override
     public void save(Path folder) {
+        // The copies of the weights would come on top of the memory of a step.
+        Engines.releaseHostMemory();
         Path file = folder.resolve(STATE);
         try {
             Files.createDirectories(folder);
@@ -272,5 +274,6 @@ public final class DjlTrainingSession implements TrainingSession {
         learner.close();
         manager.close();
         Engines.releaseGpuCache();
+        Engines.releaseHostMemory();
     }
 }

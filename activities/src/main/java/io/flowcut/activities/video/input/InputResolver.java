@@ -3,6 +3,7 @@ package io.flowcut.activities.video.input;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.Tiff;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,7 @@ public final class InputResolver {
 
     private final Map<String, String> faults = new LinkedHashMap<>();
     private UnusedRows unused = UnusedRows.NONE;
+    private boolean photographs;
 
     /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
@@ -49,6 +52,12 @@ public final class InputResolver {
         this.limit = limit;
         this.footage = footage;
         this.storage = storage;
+    }
+
+    /** Has it take single images, and those of a folder of {@link Photographs}, each as a video of one frame. */
+    public InputResolver takingPhotographs(boolean taken) {
+        photographs = taken;
+        return this;
     }
 
     /**
@@ -66,7 +75,7 @@ public final class InputResolver {
         Choices choices = new Choices(storage, footage);
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
         ListedIds ids = new ListedIds();
-        List<Found> found = find(inputs, choices, ids, progress);
+        List<Found> found = find(inputs, choices, ids, known, progress);
         List<VideoSource> videos = new ArrayList<>();
         for (String id : new VideoIds(found, known).assign()) {
             Found video = found.get(videos.size());
@@ -74,10 +83,24 @@ public final class InputResolver {
             video.prompts().ifPresent(path -> prompts.put(id, path));
             VideoSource source = new VideoSource(
                     id, video.uri(), video.frameList(), video.choice().or(() -> usual), Optional.empty());
-            videos.add(Tiff.isNamedLikeOne(video.uri()) ? source.asStack() : source);
+            videos.add(asItsKind(source));
         }
         unused = new UnusedRows(standIns(known), ids.duplicates());
         return videos;
+    }
+
+    /** A list may name an image too, which only a trained model can label. */
+    private VideoSource asItsKind(VideoSource source) {
+        Location place = Location.of(source.uri());
+        if (Tiff.isNamedLikeOne(source.uri())) {
+            return photographs && Photographs.isImage(storage.files(), place) ? source : source.asStack();
+        }
+        return !photographs && Photographs.isImage(storage.files(), place)
+                ? VideoSource.faulty(
+                        source.videoId(),
+                        source.uri(),
+                        place + ": a single image; give the folder that holds the frames")
+                : source;
     }
 
     /** Each is named after its list and its row. */
@@ -104,11 +127,13 @@ public final class InputResolver {
         return prompts;
     }
 
-    private List<Found> find(List<String> inputs, Choices choices, ListedIds ids, StepProgress progress) {
+    private List<Found> find(
+            List<String> inputs, Choices choices, ListedIds ids, KnownVideos known, StepProgress progress) {
         StackSets sets = new StackSets(storage.files());
         StepProgress counted = progress.counting("videos found", 0);
         List<Found> found = new ArrayList<>();
         List<FlowCutException> unusable = new ArrayList<>();
+        Map<FlowCutException, Location> images = new LinkedHashMap<>();
         for (String input : inputs) {
             Consumer<Found> sink = video -> {
                 found.add(video);
@@ -122,7 +147,8 @@ public final class InputResolver {
                     .orElseThrow(() -> FlowCutException.badInput(
                             shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
             if (entry.folder()) {
-                new FolderScan(storage.files(), place, limit, progress).scan().forEach(sink);
+                List<Found> below = new FolderScan(storage.files(), place, limit, progress).scan();
+                (photographs ? withPhotographs(below, place, known, progress) : below).forEach(sink);
                 continue;
             }
             int before = found.size();
@@ -136,7 +162,15 @@ public final class InputResolver {
                     throw e;
                 }
                 unusable.add(e);
+                if (photographs && Photographs.isImage(storage.files(), place)) {
+                    images.put(e, place);
+                }
             }
+        }
+        // Beside videos, they are thumbnails.
+        if (found.isEmpty()) {
+            images.values().forEach(image -> found.add(Found.at(image, Location.stem(image.name()), image)));
+            unusable.removeIf(images::containsKey);
         }
         if (found.isEmpty() && !unusable.isEmpty()) {
             throw unusable.get(0);
@@ -145,6 +179,35 @@ public final class InputResolver {
         found.replaceAll(ids::withOwnId);
         ids.warnOfChanges();
         return found;
+    }
+
+    /** A folder that the output has as a video stays one, since its corrections belong to that. */
+    private List<Found> withPhotographs(List<Found> videos, Location input, KnownVideos known, StepProgress progress) {
+        Map<Found, List<Location>> imagesOf = new ConcurrentHashMap<>();
+        StepProgress compared = progress.tally("folders checked for photographs");
+        Parallel.forEach(input, videos, video -> {
+            Location place = Location.of(video.uri());
+            if (known.id(video.uri()).isEmpty()
+                    && InputKind.of(place.name()) == InputKind.OTHER
+                    && !storage.files().isFile(place)) {
+                imagesOf.put(video, new Photographs(storage).in(place, StepProgress.UNSHOWN));
+                compared.finished(0);
+            }
+        });
+        List<Found> all = new ArrayList<>();
+        for (Found video : videos) {
+            List<Location> images = imagesOf.getOrDefault(video, List.of());
+            if (images.isEmpty()) {
+                all.add(video);
+            } else {
+                LOG.warn(
+                        "{}: its {} images show different scenes, so each is labelled by itself; if they are frames, name the folder in a list",
+                        Location.of(video.uri()),
+                        images.size());
+                images.forEach(image -> all.add(Found.at(image, Location.stem(image.name()), input)));
+            }
+        }
+        return all;
     }
 
     private void resolveFile(String shown, FileSystem.Entry entry, ManifestReader list, Consumer<Found> sink) {

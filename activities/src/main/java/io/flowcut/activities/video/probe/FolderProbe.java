@@ -79,6 +79,15 @@ final class FolderProbe {
         return probe.result(storage, chosen, progress);
     }
 
+    /** One image as a video. Its digest is that of its file, as in a dataset of annotated images. */
+    static VideoProber.Result ofImage(Storage storage, FileSystem.Entry file, StepProgress progress) {
+        VideoProber.Result one = probe(
+                storage, FolderLayout.Frames.of(List.of(file)), /* decodes= */ true, /* whole= */ false, progress);
+        String digest = ((VideoIndex.Folder) one.index()).files().get(0).sha256();
+        return new VideoProber.Result(
+                digest, one.size(), one.index(), one.warnings(), one.hdr(), one.survey(), one.pixelSize());
+    }
+
     /** In S3, waiting for one frame after the other would take far longer than decoding them. */
     private static ReadAhead<byte[]> readAhead(Storage storage, List<FileSystem.Entry> files) {
         long largest = files.stream().mapToLong(FileSystem.Entry::size).max().orElse(0);

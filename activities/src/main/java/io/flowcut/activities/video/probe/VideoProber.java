@@ -5,10 +5,12 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.OmeSet;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.decode.VideoBytes;
+import io.flowcut.activities.video.input.Photographs;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -128,6 +130,9 @@ public record VideoProber(Storage storage, Clock clock) {
             Function<Boolean, Result> read = decodes -> FolderProbe.probe(storage, files, decodes, whole, progress);
             return withView(read.apply(whole), () -> read.apply(true), selection, views);
         }
+        if (isImage(source, entry)) {
+            return views.process(FolderProbe.ofImage(storage, entry, progress));
+        }
         FileProbe file = new FileProbe(storage, entry, selection, cache, progress);
         // What is not named like a stack is hardly ever one, so it is fetched as a video file right away.
         Optional<VideoBytes> fetched = Tiff.isNamedLikeOne(source.uri()) ? Optional.empty() : Optional.of(file.bytes());
@@ -175,6 +180,7 @@ public record VideoProber(Storage storage, Clock clock) {
         if (entry.folder()
                 || entry.size() < DividedProbe.SMALLEST_FILE
                 || source.settings().restricts()
+                || isImage(source, entry)
                 || new StackProbe(storage, entry, clock, progress).applies()) {
             return Optional.empty();
         }
@@ -194,6 +200,8 @@ public record VideoProber(Storage storage, Clock clock) {
         VideoIndex index;
         if (entry.folder()) {
             index = new FolderVideos(storage, entry.location(), clock, StepProgress.UNSHOWN).unread(source);
+        } else if (isImage(source, entry)) {
+            index = FolderProbe.ofImage(storage, entry, StepProgress.UNSHOWN).index();
         } else if (stack.applies()) {
             index = stack.probe(source, /* decodes= */ false).index();
         } else {
@@ -216,7 +224,16 @@ public record VideoProber(Storage storage, Clock clock) {
             return new FolderVideos(storage, entry.location(), clock, StepProgress.UNSHOWN).giving(digest, source);
         }
         StackProbe stack = new StackProbe(storage, entry, clock, StepProgress.UNSHOWN);
-        return stack.applies() ? stack.giving(digest, source).asStack() : source;
+        return stack.applies() && !isImage(source, entry)
+                ? stack.giving(digest, source).asStack()
+                : source;
+    }
+
+    private boolean isImage(VideoSource source, FileSystem.Entry entry) {
+        // A TIFF file of one page may also be a stack that was cut short, or the first file of a set.
+        return !source.choice().orElse(VideoSource.Choice.DEFAULT).stack()
+                && Photographs.isImage(storage.files(), entry.location())
+                && OmeSet.of(storage.files(), entry).isEmpty();
     }
 
     private FileSystem.Entry entry(VideoSource source) {

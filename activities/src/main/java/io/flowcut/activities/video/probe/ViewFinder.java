@@ -2,6 +2,7 @@ package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
@@ -14,6 +15,7 @@ import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.ViewFrames;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.activities.video.decode.ToneMap;
+import io.flowcut.activities.video.input.Photographs;
 import io.flowcut.activities.video.probe.VideoProber.Probed;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.Box;
@@ -163,10 +165,11 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
     }
 
     /** @param distinct number of frames that are worked on */
-    private static List<String> warnings(View.Layout layout, int distinct, List<String> ofWhole) {
+    private List<String> warnings(View.Layout layout, int distinct, List<String> ofWhole) {
         List<String> warnings = new ArrayList<>();
         int frames = layout.labelled().count();
-        if (distinct == 1) {
+        Location place = Location.of(selection.source().uri());
+        if (distinct == 1 && !Photographs.isImage(storage.files(), place)) {
             warnings.add((frames == 1 ? "one frame only" : "nothing moves in all " + frames + " frames")
                     + ": there is no flow, masks follow the image alone");
         }

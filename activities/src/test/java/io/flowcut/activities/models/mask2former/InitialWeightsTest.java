@@ -2,21 +2,32 @@ package io.flowcut.activities.models.mask2former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
+import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.TransformersConfig;
+import io.flowcut.activities.models.trained.ClipFrames;
+import io.flowcut.activities.models.trained.ClipSource;
+import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.testing.ExportedModels;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.training.TorchGolden;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
+import java.nio.FloatBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,5 +120,52 @@ class InitialWeightsTest {
                 .hasMessageContaining("has a resnet50, but network.backbone is tiny");
         assertThatThrownBy(() -> whole.adapt(Settings.with(R50, Map.of("deformable", false))))
                 .hasMessageContaining("needs --preset r50");
+        assertThatThrownBy(() -> whole.check(Settings.with(R50, Map.of("queries", 50))))
+                .hasMessageContaining("have the shape [100, 256], not [50, 256]");
+        whole.check(R50);
+    }
+
+    @Test
+    void thePublishedLossAndItsGradientsAreThoseOfTransformersOnTheSamePoints() {
+        Map<String, Tensor> expected = WeightsFile.read(reference.resolve("expected.safetensors"));
+        ClipInput.Values frame =
+                new ClipInput.Values(1, 1, expected.get("image"), new Tensor(new long[] {0}, new float[0]));
+        TrainingClip clip = new TrainingClip(
+                1,
+                64,
+                96,
+                new ClipFrames(new byte[3 * 64 * 96], new byte[0]),
+                Collections.nCopies(2, new ClipSource.ObjectLabel("any", 1)),
+                Bytes.toArray(Floats.asList(expected.get("truth").values())),
+                false);
+        FloatBuffer points = FloatBuffer.wrap(expected.get("points").values());
+        // A random float is the upper 24 bits of a random long.
+        RandomGenerator recorded = () -> (long) (points.get() * 0x1p24) << 40;
+        try (NDManager manager = Runtimes.pyTorch().newManager()) {
+            VideoMaskNetwork network = load(whole, manager);
+            Map<String, NDArray> compared = network.arrays();
+            compared.keySet().retainAll(expected.keySet());
+            compared.values().forEach(weight -> weight.setRequiresGradient(true));
+            Pass pass = new Pass(manager, DataType.FLOAT32);
+
+            NDArray loss = Pass.withGradients(() -> new SetLoss(256, true)
+                    .of(pass, network.predict(pass, frame), List.of(clip), recorded)
+                    .total());
+            TorchGolden.backward(loss);
+
+            assertThat(points.remaining()).isZero();
+            assertThat(loss.getFloat() / expected.get("loss").values()[0]).isCloseTo(1, within(1e-4f));
+            assertThat(compared).hasSize(6);
+            compared.forEach((name, weight) -> {
+                NDArray wanted = pass.constant(expected.get(name));
+                assertThat(weight.getGradient()
+                                .sub(wanted)
+                                .norm()
+                                .div(wanted.norm())
+                                .getFloat())
+                        .as(name)
+                        .isLessThan(5e-3f);
+            });
+        }
     }
 }

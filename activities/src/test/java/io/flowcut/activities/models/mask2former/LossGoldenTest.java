@@ -2,6 +2,8 @@ package io.flowcut.activities.models.mask2former;
 
 import ai.djl.Device;
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDArrays;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.pytorch.jni.JniUtils;
 import io.flowcut.activities.models.layers.Tensor;
@@ -37,9 +39,9 @@ class LossGoldenTest {
     void samplesBetweenPixelsAndOutsideThePicture() {
         TorchGolden golden = new TorchGolden("points", manager);
         NDArray pictures = golden.leaf("in.pictures");
-        long[][] all = {{0, 1, 2}};
-        NDArray values = PointSampler.sample(pictures, all, golden.array("in.x"), golden.array("in.y"))
-                .squeeze(0);
+        NDArray points =
+                golden.array("in.x").stack(golden.array("in.y"), 2).mul(2).sub(1);
+        NDArray values = PointSampler.sample(pictures.expandDims(1), points).squeeze(1);
         golden.same("out.values", values);
         TorchGolden.backward(golden.pulled("values", values));
         golden.same("grad.pictures", pictures.getGradient());
@@ -70,8 +72,11 @@ class LossGoldenTest {
     void classifies() {
         TorchGolden golden = new TorchGolden("classes", manager);
         NDArray logits = golden.leaf("in.logits");
-        NDArray entropy = SetLoss.classification(
-                logits, new ClipMatcher.Matches(pairs(golden.tensor("in.objects")), new BitSet()));
+        NDList layers = new NDList();
+        for (List<ClipMatcher.Pair> pairs : pairs(golden.tensor("in.objects"))) {
+            layers.add(SetLoss.classification(logits.get(layers.size()), new ClipMatcher.Matches(pairs, new BitSet())));
+        }
+        NDArray entropy = NDArrays.stack(layers);
         golden.same("out.entropy", entropy);
         TorchGolden.backward(golden.pulled("entropy", entropy));
         golden.same("grad.logits", logits.getGradient());

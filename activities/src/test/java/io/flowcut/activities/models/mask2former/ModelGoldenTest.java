@@ -89,7 +89,7 @@ class ModelGoldenTest {
         NDArray tokens = golden.leaf("in.tokens");
         NDArray code = golden.leaf("in.code");
         List<Shape> shapes = List.of(new Shape(2, 16, 4, 6), new Shape(2, 16, 2, 3));
-        NDArray encoded = layer.encode(pass, tokens, code, shapes);
+        NDArray encoded = layer.encode(pass, tokens, code, DeformableEncoder.Geometry.of(pass, shapes));
         golden.same("out.tokens", encoded);
         TorchGolden.backward(golden.pulled("tokens", encoded));
         golden.same("grad.tokens", tokens.getGradient());

@@ -1,15 +1,21 @@
 package io.flowcut.activities.models.mask2former;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import ai.djl.Device;
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
+import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import io.flowcut.activities.models.trained.MaskLoss;
+import io.flowcut.activities.testing.Runtimes;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -20,10 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SetLossTest {
     /** Three queries of one clip; the first stands for the only object. */
     private static float classLoss(NDManager manager, BitSet unknown, float second) {
-        NDArray logits = manager.create(new float[] {2, 0, second, 0, -1, 0}, new Shape(1, 1, 3, 2));
-        List<List<ClipMatcher.Pair>> pairs = List.of(List.of(new ClipMatcher.Pair(0, 0, 0)));
+        NDArray logits = manager.create(new float[] {2, 0, second, 0, -1, 0}, new Shape(1, 3, 2));
+        List<ClipMatcher.Pair> pairs = List.of(new ClipMatcher.Pair(0, 0, 0));
         return SetLoss.classification(logits, new ClipMatcher.Matches(pairs, unknown))
-                .getFloat(0);
+                .getFloat();
     }
 
     @ParameterizedTest
@@ -40,13 +46,13 @@ class SetLossTest {
                 logits[i] = 10 * left[i] - 5;
                 logits[64 + i] = i % 8 > 4 ? 5 : -5;
             }
-            NDArray classes = manager.create(new float[] {3, 0, 3, 0}, new Shape(1, 1, 2, 2));
-            NDArray masks = manager.create(logits, new Shape(1, 1, 1, 2, 8, 8));
+            NDArray classes = manager.create(new float[] {3, 0, 3, 0}, new Shape(1, 2, 2));
+            NDArray masks = manager.create(logits, new Shape(1, 1, 2, 8, 8));
             for (boolean complete : List.of(false, true)) {
                 ClipFrames frames = new ClipFrames(new byte[3 * 64], new byte[0]);
                 TrainingClip clip = new TrainingClip(
                         1, 8, 8, frames, List.of(new ClipSource.ObjectLabel("left", 1)), new byte[64], complete, marks);
-                BitSet spared = new ClipMatcher(200)
+                BitSet spared = new ClipMatcher(200, true)
                         .match(
                                 classes,
                                 masks,
@@ -75,6 +81,29 @@ class SetLossTest {
             BitSet second = BitSet.valueOf(new long[] {2});
             assertThat(classLoss(manager, second, 3)).isEqualTo(classLoss(manager, second, -3));
             assertThat(classLoss(manager, new BitSet(), 3)).isGreaterThan(classLoss(manager, new BitSet(), -3));
+        }
+    }
+
+    @Test
+    void thePublishedLossSumsTheMaskTermsOverTheFramesOfAClip() {
+        try (NDManager manager = Runtimes.pyTorch().newManager()) {
+            var output = new VideoMaskNetwork.NetworkOutput(
+                    new NDList(manager.zeros(new Shape(1, 2, 2))), new NDList(manager.zeros(new Shape(1, 3, 2, 8, 8))));
+            TrainingClip clip = new TrainingClip(
+                    3,
+                    8,
+                    8,
+                    new ClipFrames(new byte[9 * 64], new byte[0]),
+                    List.of(new ClipSource.ObjectLabel("any", 1)),
+                    new byte[3 * 64],
+                    false);
+            for (boolean published : List.of(false, true)) {
+                MaskLoss.Terms terms = new SetLoss(16, published)
+                        .of(new Pass(manager, DataType.FLOAT32), output, List.of(clip), new SplittableRandom(1));
+
+                assertThat((double) terms.layers().getFloat(1, 0))
+                        .isCloseTo((published ? 3 : 1) * 5 * Math.log(2), within(1e-4));
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.models.solo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.Storage;
@@ -34,7 +35,7 @@ class EchoedSamplesTest {
         for (int pass : new int[] {0, 1, EchoedSamples.ECHOES, EchoedSamples.ECHOES + 3}) {
             long first = (long) pass / EchoedSamples.ECHOES * block;
             assertThat(LongStream.range(0, block)
-                            .map(i -> EchoedSamples.index(pass * block + i))
+                            .map(i -> EchoedSamples.Order.BLOCKS.index(pass * block + i))
                             .sorted()
                             .toArray())
                     .isEqualTo(LongStream.range(first, first + block).toArray());
@@ -50,7 +51,7 @@ class EchoedSamplesTest {
                 boxes.uri(), Configs.dinov2(RedBoxes.HEIGHT, RedBoxes.WIDTH, 1), storage, Runtimes.OBJECTNESS)) {
             Function<byte[], float[]> encoder = image -> new float[] {encoded.incrementAndGet(), -1.001f};
             Scratch scratch = new Scratch(folder.resolve("scratch"), 1 << 28, StorageListener.NONE);
-            EchoedSamples samples = new EchoedSamples(clips, encoder, "backbone", scratch);
+            EchoedSamples samples = new EchoedSamples(clips, encoder, "backbone", scratch, EchoedSamples.Order.STEADY);
             EncodedSample first = samples.batch(0, 1).get(0);
             assertThat(samples.batch(0, 1).get(0).tokens())
                     .isEqualTo(first.tokens())
@@ -64,11 +65,22 @@ class EchoedSamplesTest {
             assertThat(zoom).isEqualTo(1.5);
             assertThat(IntStream.range(0, coverage.length).map(i -> coverage[i]).sum())
                     .isBetween(20 * 24 + 1, 30 * 36);
-            assertThat(new EchoedSamples(clips, encoder, "another", scratch)
+            assertThat(new EchoedSamples(clips, encoder, "another", scratch, EchoedSamples.Order.STEADY)
                             .batch(0, 1)
                             .get(0)
                             .tokens()[0])
                     .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void newSamplesComeInOrderAndAtOneRateAndOnlyTheLastBlockIsEchoed() {
+        long known = 0;
+        for (int position = 0; position < 20_000; position++) {
+            long index = EchoedSamples.Order.STEADY.index(position);
+            assertThat(index).isBetween(known - EchoedSamples.BLOCK, known);
+            known = Math.max(known, index + 1);
+            assertThat(known).isCloseTo(position / EchoedSamples.ECHOES, within(40L));
         }
     }
 }

@@ -92,7 +92,13 @@ class SoloExportTest {
         SoloHead head = new SoloHead(config, backbone.width(), 1);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             head.start(manager, 5);
-            SoloGraph.write(folder.resolve("model.onnx"), config, backbone, head, List.of("cat"));
+            SoloGraph.write(
+                    folder.resolve("model.onnx"),
+                    config,
+                    backbone,
+                    head,
+                    new MaskNms(SoloRecipe.CURRENT.suppression()),
+                    List.of("cat"));
         }
         SoloGraph.writeBackbone(folder.resolve("backbone.onnx"), config, backbone);
 
@@ -120,16 +126,18 @@ class SoloExportTest {
             features[i] = i % 6 / 2 == i / 12 ? 10 : 0;
         }
         OnnxGraph graph = new OnnxGraph("suppression");
-        MaskNms.Instances found = MaskNms.export(
-                new SoloHead.Output<>(
-                        graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {2, 3, 1, 20})),
-                        graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {20, 20, 20, 0})),
-                        graph.constant(new Tensor(new long[] {1, 4, 2}, new float[] {20, 0, 0, 20, 20, 0, 20, 0})),
-                        Optional.empty(),
-                        graph.constant(new Tensor(
-                                new long[] {1, 4, 3}, new float[] {1, 1, -1, 1, 1, -1, 1, -1, -1, -1, -1, 1})),
-                        graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
-                3);
+        MaskNms.Instances found = new MaskNms(SoloRecipe.CURRENT.suppression())
+                .export(
+                        new SoloHead.Output<>(
+                                graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {2, 3, 1, 20})),
+                                graph.constant(new Tensor(new long[] {1, 4, 1}, new float[] {20, 20, 20, 0})),
+                                graph.constant(
+                                        new Tensor(new long[] {1, 4, 2}, new float[] {20, 0, 0, 20, 20, 0, 20, 0})),
+                                Optional.empty(),
+                                graph.constant(new Tensor(
+                                        new long[] {1, 4, 3}, new float[] {1, 1, -1, 1, 1, -1, 1, -1, -1, -1, -1, 1})),
+                                graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
+                        3);
         graph.output("scores", found.scores(), 1, 3);
         graph.output("masks", found.masks(), 1, 3, 12);
         graph.output("classes", found.classes(), 1, 3, 2);
@@ -151,17 +159,19 @@ class SoloExportTest {
         OnnxGraph graph = new OnnxGraph("suppression");
         long[] each = {1, 3, 1};
         long[] corners = {1, 3, 2};
-        MaskNms.Instances found = MaskNms.export(
-                new SoloHead.Output<>(
-                        graph.constant(new Tensor(each, new float[] {20, -2, 0})),
-                        graph.constant(new Tensor(each, new float[] {20, 20, 20})),
-                        graph.constant(new Tensor(each, new float[3])),
-                        Optional.of(new SoloHead.Boxes<>(
-                                graph.constant(new Tensor(corners, new float[] {0, 0, 0, 0.5f, 0, 3})),
-                                graph.constant(new Tensor(corners, new float[] {2, 3, 2, 3.5f, 2, 6})))),
-                        graph.constant(new Tensor(new long[] {1, 3, 3}, new float[] {1, -1, -1, -1, 1, -1, -1, -1, 1})),
-                        graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
-                3);
+        MaskNms.Instances found = new MaskNms(SoloRecipe.CURRENT.suppression())
+                .export(
+                        new SoloHead.Output<>(
+                                graph.constant(new Tensor(each, new float[] {20, -2, 0})),
+                                graph.constant(new Tensor(each, new float[] {20, 20, 20})),
+                                graph.constant(new Tensor(each, new float[3])),
+                                Optional.of(new SoloHead.Boxes<>(
+                                        graph.constant(new Tensor(corners, new float[] {0, 0, 0, 0.25f, 0, 3})),
+                                        graph.constant(new Tensor(corners, new float[] {2, 3, 2, 3.25f, 2, 6})))),
+                                graph.constant(new Tensor(
+                                        new long[] {1, 3, 3}, new float[] {1, -1, -1, -1, 1, -1, -1, -1, 1})),
+                                graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
+                        3);
         graph.output("scores", found.scores(), 1, 3);
         assertThat(run(graph).get(0).values()).containsExactly(new float[] {1, 0.5f, 0}, offset(0.002f));
     }

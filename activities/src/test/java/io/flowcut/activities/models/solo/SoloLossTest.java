@@ -37,7 +37,7 @@ class SoloLossTest {
                     manager.zeros(new Shape(1, 2, 3)),
                     manager.ones(new Shape(1, 3, 4, 8)));
             EncodedSample sample = new EncodedSample(new byte[0], new float[0], List.of(targets), complete, marks);
-            return SoloLoss.of(output, List.of(sample), true, new SplittableRandom(0))
+            return SoloLoss.of(SoloRecipe.CURRENT.loss(), output, List.of(sample), true, new SplittableRandom(0))
                     .layers()
                     .toFloatArray();
         }
@@ -73,7 +73,7 @@ class SoloLossTest {
     @Test
     void aConfidentPatchWithoutALabelIsPenalisedOnlyInACompleteFrame() {
         assertThat(terms(3, false, Optional.empty())[0]).isCloseTo(0, within(1e-6f));
-        assertThat(terms(3, true, Optional.empty())[0]).isGreaterThan(10);
+        assertThat(terms(3, true, Optional.empty())[0]).isGreaterThan(5);
     }
 
     @Test
@@ -89,6 +89,16 @@ class SoloLossTest {
         assertThat(terms(3, true, new byte[] {TrainingClip.DOUBTFUL, 0}, Optional.empty())[0])
                 .isCloseTo(0, within(1e-6f));
         assertThat(terms(3, false, new byte[] {TrainingClip.REFUTED, 0}, Optional.empty())[0])
-                .isGreaterThan(10);
+                .isGreaterThan(5);
+    }
+
+    @Test
+    void theBackgroundOfACompleteFrameWeighsAsMuchAsItsCorrectedObjects() {
+        byte[] inSecondPatch = new byte[32];
+        inSecondPatch[7] = 16;
+        float pseudo = terms(3, true, Optional.empty(), new Target(1, 0.9, inSecondPatch))[0];
+
+        assertThat(terms(3, true, Optional.empty(), new Target(1, 1, inSecondPatch))[0] / pseudo)
+                .isCloseTo(4, within(1e-4f));
     }
 }

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.TrainingConfig;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +50,23 @@ class SingleFramesTest {
         Json.COMPACT.writeValue(file.toFile(), train);
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
             assertThat(dataset.train().singleFrames().get(0).objects()).hasSize(2);
+        }
+    }
+
+    @Test
+    void theFramesOfAnAnnotatedDatasetAreCompleteExceptInTheFirstRecipe(@TempDir Path folder) throws IOException {
+        Storage storage = new LocalStorage(new MemoryStore());
+        RedBoxes boxes = RedBoxes.local(folder, storage, 3, 2).write(1);
+        File description = folder.resolve("dataset/videos.jsonl").toFile();
+        Json.COMPACT.writeValue(description, ((ObjectNode) Json.COMPACT.readTree(description)).put("annotated", true));
+        TrainingConfig usual = Configs.dinov2(RedBoxes.HEIGHT, RedBoxes.WIDTH, 1);
+
+        for (int recipe : List.of(0, 1)) {
+            TrainingConfig config =
+                    Settings.with(usual, Map.of("loop", Settings.with(usual.loop(), Map.of("recipe", recipe))));
+            try (ClipSource clips = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS)) {
+                assertThat(clips.clip(0).complete()).isEqualTo(recipe == 1);
+            }
         }
     }
 }

@@ -83,7 +83,8 @@ class LegTrainerTest {
                 0,
                 0,
                 3,
-                l.lossPoints());
+                l.lossPoints(),
+                0);
         return new TrainingConfig(d.network(), loop, d.augmentation(), d.rounds());
     }
 
@@ -343,5 +344,18 @@ class LegTrainerTest {
         assertThat(prepared(20).step()).isZero();
         assertThat(weights(trainer(ENDLESS).run(leg(prepared(20), 20, 20), heartbeat -> {})))
                 .isEqualTo(undisturbed(20));
+    }
+
+    @Test
+    void theNextLegDoesNotTryTheBatchAgainThatDidNotFit() {
+        backend.largestBatch = 1;
+        RoundState half =
+                trainer(ENDLESS).run(leg(prepared(40), 40, 20), heartbeat -> {}).state();
+        backend.largestBatch = 2;
+
+        LegResult result = trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {});
+
+        assertThat(curve(result.state()))
+                .allSatisfy(point -> assertThat(point.values()).containsEntry("train/reducedBatch", 1.0));
     }
 }

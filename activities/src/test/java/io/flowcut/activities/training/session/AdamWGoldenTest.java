@@ -25,7 +25,7 @@ class AdamWGoldenTest {
                     .optArray(golden.leaf("in.weight"))
                     .build();
             NDArray array = weight.getArray();
-            AdamW optimizer = new AdamW(manager, Map.of("weight", weight), 0.1, 1);
+            AdamW optimizer = new AdamW(manager, Map.of("weight", weight), 0.1, 1, false);
             for (int step = 0; step < 4; step++) {
                 NDArray gradient = golden.array("in.gradient" + step);
                 Pass.withGradients(() -> {

@@ -27,7 +27,8 @@ class LearningRateTest {
                 all.validationSteps(),
                 all.patience(),
                 all.logSteps(),
-                all.lossPoints());
+                all.lossPoints(),
+                0);
         return DjlTrainingSession.rate(loop, step);
     }
 

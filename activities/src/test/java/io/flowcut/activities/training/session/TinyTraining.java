@@ -49,7 +49,8 @@ final class TinyTraining {
                         0,
                         0,
                         loop.logSteps(),
-                        256),
+                        256,
+                        0),
                 TrainingConfig.DEFAULT.augmentation(),
                 TrainingConfig.DEFAULT.rounds());
     }

@@ -1,7 +1,6 @@
 package io.flowcut.activities.propose.cuts.features;
 
 import io.flowcut.activities.flow.FlowColourWheel;
-import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
@@ -69,7 +68,7 @@ public final class NetworkFeatures implements FeatureExtractor {
             if (drawn) {
                 FlowPair flow = context.flow();
                 flow.forward()
-                        .or(() -> flow.backward().map(NetworkFeatures::reversed))
+                        .or(() -> flow.backward().map(back -> back.times(-1, -1)))
                         .ifPresent(field -> wanted.add(FlowColourWheel.render(field)));
             }
         }
@@ -83,7 +82,9 @@ public final class NetworkFeatures implements FeatureExtractor {
                 float[] flow = moves ? keys.next() : new float[rgb.length];
                 features.add(new FrameFeatures(rows, columns, rgb, flow, motion));
             } else {
-                float[] flow = moves ? Distinction.ofMotion(motion) : new float[0];
+                float[] flow = moves
+                        ? Distinction.ofMotion(motion, ResidualMotion.velocities(context.flow(), rows, columns))
+                        : new float[0];
                 float[] appearance = model.card().alike() ? Distinction.ofAppearance(rgb, motion.length) : rgb;
                 features.add(new FrameFeatures(rows, columns, appearance, flow, motion));
             }
@@ -98,14 +99,6 @@ public final class NetworkFeatures implements FeatureExtractor {
             return PlaneFilter.resize(moving.values(), moving.columns(), moving.rows(), 1, columns, rows);
         }
         return context.flow().isEmpty() ? new float[rows * columns] : ResidualMotion.of(context.flow(), rows, columns);
-    }
-
-    private static FlowField reversed(FlowField field) {
-        float[] vectors = new float[field.vectors().length];
-        for (int i = 0; i < vectors.length; i++) {
-            vectors[i] = -field.vectors()[i];
-        }
-        return new FlowField(field.width(), field.height(), vectors);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.image.PlaneFilter;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * How surely each token of a frame moves against the camera. Motion that shows to one side of the frame only is noise or
@@ -13,7 +15,7 @@ import java.util.Arrays;
  */
 final class ResidualMotion {
     /** To be raised when the same frames give other values. */
-    static final int VERSION = 4;
+    static final int VERSION = 5;
 
     /** Image width, in pixels, at which the noise below is given. */
     private static final double REFERENCE_WIDTH = 432;
@@ -53,17 +55,41 @@ final class ResidualMotion {
         return moving;
     }
 
+    /** x and y of each token's motion against the camera, in tokens a frame: the mean over the sides that have flow. */
+    static float[] velocities(FlowPair flow, int rows, int columns) {
+        List<FlowField> sides = Stream.concat(
+                        flow.forward().map(ResidualMotion::againstCamera).stream(),
+                        flow.backward().map(back -> againstCamera(back).times(-1, -1)).stream())
+                .toList();
+        float[] mean = new float[2 * rows * columns];
+        for (FlowField side : sides) {
+            float[] own = PlaneFilter.resize(side.vectors(), side.width(), side.height(), 2, columns, rows);
+            for (int i = 0; i < mean.length; i++) {
+                mean[i] += own[i] * columns / side.width() / sides.size();
+            }
+        }
+        return mean;
+    }
+
     /** Distance of each pixel from where the camera's motion alone would take it. */
     private static float[] residual(FlowField flow) {
-        Homography camera = CameraMotion.of(flow);
-        float[] vectors = flow.vectors();
+        float[] vectors = againstCamera(flow).vectors();
         float[] residual = new float[vectors.length / 2];
         for (int i = 0; i < residual.length; i++) {
-            int x = i % flow.width();
-            int y = i / flow.width();
-            residual[i] =
-                    (float) Math.hypot(x + vectors[2 * i] - camera.x(x, y), y + vectors[2 * i + 1] - camera.y(x, y));
+            residual[i] = (float) FlowField.length(vectors[2 * i], vectors[2 * i + 1]);
         }
         return residual;
+    }
+
+    private static FlowField againstCamera(FlowField flow) {
+        Homography camera = CameraMotion.of(flow);
+        float[] vectors = flow.vectors().clone();
+        for (int i = 0; i < vectors.length / 2; i++) {
+            int x = i % flow.width();
+            int y = i / flow.width();
+            vectors[2 * i] += (float) (x - camera.x(x, y));
+            vectors[2 * i + 1] += (float) (y - camera.y(x, y));
+        }
+        return new FlowField(flow.width(), flow.height(), vectors);
     }
 }

@@ -4,7 +4,6 @@ import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.objects.ProposalCodec;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
-import io.flowcut.workflows.config.NcutConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +24,9 @@ public final class NcutStep implements FrameStep<byte[]> {
     private long bytes;
 
     /** @param features features of the chunk, all of one size; closed with this */
-    public NcutStep(Records features, NcutConfig config) {
+    public NcutStep(Records features, NormalizedCut cut) {
         this.features = features;
-        cut = new NormalizedCut(config);
+        this.cut = cut;
     }
 
     @Override

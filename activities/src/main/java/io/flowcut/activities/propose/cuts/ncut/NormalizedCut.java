@@ -17,9 +17,16 @@ import java.util.function.Consumer;
  * <p>The affinity of the first mask serves all: masking a token clears its row and its column. From the second mask on, one
  * that overlaps an earlier one with an IoU above 0.5, or that covers at most {@code ncut.minArea} of the tokens, ends the
  * search.
+ *
+ * @param recursive whether each mask is cut tightly and then divided further, which MaskCut does not do
  */
-public record NormalizedCut(NcutConfig config) {
+public record NormalizedCut(NcutConfig config, boolean recursive) {
     private static final double SAME_MASK_IOU = 0.5;
+
+    /** MaskCut as it was published. */
+    public NormalizedCut(NcutConfig config) {
+        this(config, /* recursive= */ false);
+    }
 
     /**
      * The masks of a frame, in the order in which they were found; disjoint, none empty, at most {@code ncut.maxMasks}. A
@@ -47,8 +54,11 @@ public record NormalizedCut(NcutConfig config) {
             Eigenvector eigenvector = LanczosEigensolver.solve(graph, near);
             solved.accept(eigenvector);
             near = eigenvector.values();
-            byte[] component =
-                    Bipartition.of(near, frame.rows(), frame.columns()).component();
+            byte[] component = recursive
+                    ? new RecursiveCut(features, config, frame.rows(), frame.columns())
+                            .process(Bipartition.atHalf(near, frame.rows(), frame.columns())
+                                    .component())
+                    : Bipartition.of(near, frame.rows(), frame.columns()).component();
             Rle whole = Rle.encode(new BinaryMask(frame.columns(), frame.rows(), component));
             if (!components.isEmpty() && isLast(whole, components, tokens)) {
                 break;

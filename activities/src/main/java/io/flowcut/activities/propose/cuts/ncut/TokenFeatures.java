@@ -50,4 +50,13 @@ record TokenFeatures(int tokens, int dimensions, float[] values) {
         }
         return sum;
     }
+
+    /** Those of some tokens alone. */
+    TokenFeatures only(int[] chosen) {
+        float[] rows = new float[chosen.length * dimensions];
+        for (int i = 0; i < chosen.length; i++) {
+            System.arraycopy(values, chosen[i] * dimensions, rows, i * dimensions, dimensions);
+        }
+        return new TokenFeatures(chosen.length, dimensions, rows);
+    }
 }

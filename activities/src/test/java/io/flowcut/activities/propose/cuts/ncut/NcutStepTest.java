@@ -26,7 +26,7 @@ class NcutStepTest {
     void cutsEveryFrameInOrder() {
         List<FrameFeatures> frames = List.of(features(3), features(5), features(6));
         List<byte[]> records = frames.stream().map(FrameFeatures::encode).toList();
-        NcutStep step = new NcutStep(StepRecords.open(records), NcutConfig.DEFAULT);
+        NcutStep step = new NcutStep(StepRecords.open(records), new NormalizedCut(NcutConfig.DEFAULT));
         assertThat(step.bytes()).isPositive();
         List<byte[]> masks = StepRecords.of(step, new FrameRange(4, 7));
         NormalizedCut cut = new NormalizedCut(NcutConfig.DEFAULT);

@@ -2,6 +2,7 @@ package io.flowcut.activities.propose.cuts.ncut;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.models.tokens.Distinction;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.propose.cuts.features.FrameFeatures;
 import io.flowcut.workflows.config.NcutConfig;
@@ -113,5 +114,22 @@ class NormalizedCutTest {
         assertThat(new NormalizedCut(config).process(features))
                 .usingRecursiveComparison()
                 .isEqualTo(masks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 20", "1, 40"})
+    void neighboursThatLookAlikeComeApartOnlyIfTheyMoveDifferently(float speedOfSecond, long area) {
+        FrameFeatures both = rectangle(12, 16, 3, 4, 5, 8);
+        float[] velocities = new float[2 * both.tokens()];
+        for (int i = 0; i < both.tokens(); i++) {
+            velocities[2 * i] = i % 16 < 8 ? 1 : speedOfSecond;
+        }
+        FrameFeatures frame =
+                new FrameFeatures(12, 16, both.rgb(), Distinction.ofMotion(both.motion(), velocities), both.motion());
+
+        List<FrameObject> masks = new NormalizedCut(new NcutConfig(0.5, 0.65, 1e-5, 3, 0.01), true).process(frame);
+
+        assertThat(masks.subList(0, (int) (40 / area)))
+                .allMatch(one -> one.mask().area() == area);
     }
 }

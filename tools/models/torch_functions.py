@@ -1,6 +1,6 @@
-"""Makes the TorchScript programs for a linear layer and attention in bfloat16, as DJL has no such type.
+"""Makes the TorchScript programs by which FlowCut calls the functions of PyTorch that DJL lacks.
 
-python bfloat16.py ../../activities/src/main/resources/layers
+python torch_functions.py ../../activities/src/main/resources/layers
 """
 
 import sys
@@ -9,6 +9,18 @@ from pathlib import Path
 import torch
 
 PROGRAMS = {
+    "attention": """
+def forward(self, queries, keys, values):
+    return torch.nn.functional.scaled_dot_product_attention(queries, keys, values)
+""",
+    "at-least": """
+def forward(self, x, floor):
+    return torch.threshold(x, float(floor), float(floor))
+""",
+    "grid-sample": """
+def forward(self, images, grid):
+    return torch.grid_sampler(images, grid, interpolation_mode=0, padding_mode=0, align_corners=False)
+""",
     "bfloat16": """
 def forward(self, x, weight, bias):
     short = torch.bfloat16

@@ -1,0 +1,45 @@
+package io.flowcut.activities.models.solo;
+
+import io.flowcut.workflows.config.TrainingLoopConfig;
+
+/**
+ * The constants in which the values of {@code training.recipe} differ. The head's layers are the same, so a training can start from a model of either.
+ *
+ * @param dropout share of the channels of an image's tokens that are set to 0
+ */
+record SoloRecipe(Loss loss, Suppression suppression, double dropout, EchoedSamples.Order order, boolean muon) {
+    /** That of release 0.5.0, whose running trainings go on with it, and of the shipped instance network. */
+    static final SoloRecipe FIRST = new SoloRecipe(
+            new Loss(10, 5, 10, 4, /* calibrated= */ false),
+            new Suppression(0.55, 0.6, 0.6, 1),
+            0.15,
+            EchoedSamples.Order.BLOCKS,
+            /* muon= */ false);
+
+    static final SoloRecipe CURRENT = new SoloRecipe(
+            new Loss(4, 3, 8, 0, /* calibrated= */ true),
+            new Suppression(0.75, 0.75, 0.4, 4),
+            0,
+            EchoedSamples.Order.STEADY,
+            /* muon= */ true);
+
+    /**
+     * @param masks that are compared in each image, whose objects take turns
+     * @param byArea those of them that go to the objects by their areas instead
+     * @param calibrated whether the loss is lowest for the true probabilities. The dice is then the squared one, so that a pixel learns how much of it is
+     *     covered, and the background of a complete frame weighs as much as its corrected objects
+     */
+    record Loss(double objectnessWeight, double boxWeight, int masks, int byArea, boolean calibrated) {}
+
+    /**
+     * @param overlappingBoxes IoU of boxes from which the better one suppresses the other. Objects that hold each other have much the same box
+     * @param sameBox IoU of boxes from which they vote together
+     * @param covered a mask is suppressed when this share of it lies in a better one
+     * @param rounds from the second one on, what was suppressed itself suppresses no other (Cluster-NMS of Zheng et al. 2021)
+     */
+    record Suppression(double overlappingBoxes, double sameBox, double covered, int rounds) {}
+
+    static SoloRecipe of(TrainingLoopConfig loop) {
+        return loop.recipe() == 0 ? FIRST : CURRENT;
+    }
+}
