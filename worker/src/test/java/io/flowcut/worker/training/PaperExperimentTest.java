@@ -117,10 +117,11 @@ class PaperExperimentTest {
         succeed(experiment + " --set network.weights=");
         succeed("predict ./clips/frames --preset paper-experiment --model ./out/training/model --out ./out/other --set "
                 + String.join(" --set ", TINY));
-        Files.copy(
-                folder.resolve("clips/annotations.json"),
-                Files.createDirectory(folder.resolve("out/exact")).resolve("annotations.json"));
-        for (String stage : List.of("labels", "predicted", "other", "exact")) {
+        // Exact masks take the place of those of the untrained model.
+        Files.write(
+                folder.resolve("out/other/annotations.json"),
+                Files.readAllBytes(folder.resolve("clips/annotations.json")));
+        for (String stage : List.of("labels", "predicted", "other")) {
             succeed("evaluate ytvis --gt ./ytvis/train/instances.json --pred ./out/" + stage + "/annotations.json");
         }
 
@@ -147,8 +148,8 @@ class PaperExperimentTest {
                             .collect(Collectors.toMap(
                                     one -> one.get("key").asText(),
                                     one -> one.get("value").asDouble()));
-                    assertThat(metrics.get("exact/" + METRIC)).isCloseTo(1, within(1e-9));
-                    assertThat(metrics.get("exact/ytvis/AP")).as("with classes").isLessThan(0.6);
+                    assertThat(metrics.get("other/" + METRIC)).isCloseTo(1, within(1e-9));
+                    assertThat(metrics.get("other/ytvis/AP")).as("with classes").isLessThan(0.6);
                     assertThat(Path.of("../docs/paper.md")).content().contains("`predicted/" + METRIC + "`");
                 });
     }
