@@ -115,6 +115,7 @@ public final class FrameModel implements InstanceModel {
 
     @Override
     public Optional<Stages> stages() {
+        ImageTensor input = new ImageTensor(ShippedModel.INSTANCES.card().input());
         return head.map(second -> new Stages() {
             @Override
             public Tensor tokens(RgbImage image) {
@@ -128,9 +129,8 @@ public final class FrameModel implements InstanceModel {
             @Override
             public List<FrameObject> objects(RgbImage image, Tensor tokens, FrameSize size, double minScore) {
                 long[] inRow = {1, (long) tokens.length(0) * tokens.length(1), tokens.length(2)};
-                List<Tensor> inputs = List.of(
-                        new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(image), height, width),
-                        new Tensor(inRow, tokens.values()));
+                List<Tensor> inputs =
+                        List.of(input.of(List.of(image), height, width), new Tensor(inRow, tokens.values()));
                 return read(second.run("a frame", graph -> graph.run(inputs)), size.width(), size.height(), minScore)
                         .get(0);
             }

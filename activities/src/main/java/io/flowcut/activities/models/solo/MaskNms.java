@@ -83,8 +83,10 @@ record MaskNms(SoloRecipe.Suppression limits) {
         Value iou = shared.div(areas.add(areas.transpose(0, 2, 1)).sub(shared));
         Value weights = all.scores().mul(all.scores()).transpose(0, 2, 1);
         Value suppresses = iou.greater(graph.constant(limits.overlappingBoxes()));
+        // Further rounds would bring back so many boxes of large objects that the small ones of a crowd lose their
+        // places.
         return all.best(
-                suppresses, iou.greater(graph.constant(limits.sameBox())).mul(weights), count, limits.rounds());
+                suppresses, iou.greater(graph.constant(limits.sameBox())).mul(weights), count, /* rounds= */ 1);
     }
 
     /** The length that each pair of intervals has in common: (B, K, 1) to (B, K, K). */

@@ -71,7 +71,8 @@ public final class SoloLearner implements Learner {
                 .orElse(config.network());
         this.earlier = earlier;
         loop = config.loop();
-        recipe = SoloRecipe.of(loop);
+        boolean trained = earlier.isPresent() || pretrained();
+        recipe = trained && clips.isPseudoLabelled() ? SoloRecipe.of(loop).regularised() : SoloRecipe.of(loop);
         this.backbone = backbone;
         this.runtime = runtime;
         inference = Settings.with(clips.inference(network), Map.of("weights", network.weights()));

@@ -35,9 +35,17 @@ record SoloRecipe(Loss loss, Suppression suppression, double dropout, EchoedSamp
      * @param overlappingBoxes IoU of boxes from which the better one suppresses the other. Objects that hold each other have much the same box
      * @param sameBox IoU of boxes from which they vote together
      * @param covered a mask is suppressed when this share of it lies in a better one
-     * @param rounds from the second one on, what was suppressed itself suppresses no other (Cluster-NMS of Zheng et al. 2021)
+     * @param rounds among masks. From the second one on, what was suppressed itself suppresses no other (Cluster-NMS of Zheng et al. 2021)
      */
     record Suppression(double overlappingBoxes, double sameBox, double covered, int rounds) {}
+
+    /**
+     * The same for a trained head that goes on with pseudo-labels. What fits true masks closely would also fit their mistakes, such as missing feet and merged
+     * neighbours, and the head would forget what it knew better.
+     */
+    SoloRecipe regularised() {
+        return new SoloRecipe(loss, suppression, FIRST.dropout, order, /* muon= */ false);
+    }
 
     static SoloRecipe of(TrainingLoopConfig loop) {
         return loop.recipe() == 0 ? FIRST : CURRENT;

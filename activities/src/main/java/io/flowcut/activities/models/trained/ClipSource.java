@@ -116,4 +116,9 @@ public interface ClipSource extends AutoCloseable {
             return (instance * frames + frame) * height * width;
         }
     }
+
+    /** Whether most objects are pseudo-labels that no person has checked. */
+    default boolean isPseudoLabelled() {
+        return false;
+    }
 }

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.model;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
-import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -24,7 +23,6 @@ import io.flowcut.activities.track.Blob;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
-import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -59,11 +57,11 @@ public final class ModelProposer implements Proposer {
         summary = model.summary();
         inKeyFrames = summary.seesSingleFrames() && (summary.finalMasks() || config.rate() > 0);
         CrfSegmenter.Grid grid = summary.seesSingleFrames() ? CrfSegmenter.Grid.FINE : CrfSegmenter.Grid.TOKENS;
-        if (findsIndividuals()) {
+        if (findsIndividuals() || summary.staged()) {
             segmenter = FinalMasks.BY_CHUNK;
         } else if (!inKeyFrames) {
             segmenter = CrfSegmenter.of(all, grid);
-        } else if (summary.ofScene() || summary.staged()) {
+        } else if (summary.ofScene()) {
             segmenter = KeyFrameSegmenter.ofMasks(networks.runtime());
         } else {
             segmenter = KeyFrameSegmenter.refining(all.crf(), networks.runtime());
@@ -154,18 +152,15 @@ public final class ModelProposer implements Proposer {
     private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
         if (summary.staged()) {
-            VideoInfo worked = WorkingFrames.of(video);
+
             Supplier<StagedPrediction> predicting = () -> {
                 NavigableSet<Integer> keyFrames = StagedPrediction.keyFrames(
                         frames,
+                        video.frames(),
                         VideoIndex.seconds(video, host.store()),
                         keyFrames().rate());
                 return new StagedPrediction(
-                        model.open(),
-                        host.videos().apply(video),
-                        new FrameSize(worked.width(), worked.height()),
-                        keyFrames,
-                        config.minScore());
+                        model.open(), host.videos().apply(video), video, keyFrames, config.minScore());
             };
             return host.runner().run(key(keys, frames), frames, predicting, host.store(), progress);
         }

@@ -7,11 +7,16 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.Resampler;
+import io.flowcut.activities.models.trained.Resampler.AxisTaps;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
+import io.flowcut.activities.segment.Appearance;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -22,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -31,48 +35,62 @@ import java.util.stream.IntStream;
  */
 final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     /** To be raised whenever the same frames and model give other objects. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
+
+    /** Key frames lie at both ends of each block of so many frames. So a chunk of the default length needs no frame of another one. */
+    private static final int BLOCK = 16;
 
     private final Lease<InstanceModel> lease;
     private final InstanceModel.Stages stages;
     private final FrameSource source;
+    private final VideoInfo video;
     private final FrameSize size;
     private final double minScore;
     private final NavigableSet<Integer> keys;
     private final NavigableMap<Integer, Frame> decoded = new TreeMap<>();
 
-    /** @param tokens runs the backbone when it is first asked */
-    record Frame(int index, RgbImage image, Supplier<Tensor> tokens) {}
+    /**
+     * @param decoded as the source gives it
+     * @param image at the model's size
+     * @param tokens runs the backbone when it is first asked
+     */
+    record Frame(int index, RgbImage decoded, RgbImage image, Supplier<Tensor> tokens) {}
 
     /** A frame between its key frames. All three are the same for a key frame. */
     record Input(Frame before, Frame own, Frame after) {}
 
     /**
      * @param lease closed with this, as is the source
-     * @param size that of the source's frames
      * @param keys as {@link #keyFrames} gives them
      */
     StagedPrediction(
             Lease<InstanceModel> lease,
             FrameSource source,
-            FrameSize size,
+            VideoInfo video,
             NavigableSet<Integer> keys,
             double minScore) {
         this.lease = lease;
         stages = lease.model().stages().orElseThrow();
         this.source = source;
-        this.size = size;
+        this.video = video;
+        VideoInfo worked = WorkingFrames.of(video);
+        size = new FrameSize(worked.width(), worked.height());
         this.keys = keys;
         this.minScore = minScore;
     }
 
-    /** Evenly spaced from the first to the last frame of a chunk, which so needs no frame of another one. */
-    static NavigableSet<Integer> keyFrames(FrameRange chunk, IntToDoubleFunction seconds, double rate) {
-        double duration = seconds.applyAsDouble(chunk.end() - 1) - seconds.applyAsDouble(chunk.first());
-        int intervals = (int) Math.max(1, Math.min(chunk.size(), Math.round(duration * rate)));
-        return IntStream.rangeClosed(0, intervals)
-                .mapToObj(i -> chunk.first() + i * (chunk.size() - 1) / intervals)
-                .collect(Collectors.toCollection(TreeSet::new));
+    /** Those of the blocks that a chunk touches, evenly spaced in each. They do not depend on how the video is divided into chunks. */
+    static NavigableSet<Integer> keyFrames(FrameRange chunk, int frames, IntToDoubleFunction seconds, double rate) {
+        NavigableSet<Integer> keys = new TreeSet<>();
+        for (int first = chunk.first() / BLOCK * BLOCK; first < chunk.end(); first += BLOCK) {
+            int last = Math.min(first + BLOCK, frames) - 1;
+            double duration = seconds.applyAsDouble(last) - seconds.applyAsDouble(first);
+            int intervals = (int) Math.max(1, Math.min(BLOCK, Math.round(duration * rate)));
+            for (int i = 0; i <= intervals; i++) {
+                keys.add(first + i * (last - first) / intervals);
+            }
+        }
+        return keys;
     }
 
     @Override
@@ -87,9 +105,18 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     }
 
     private Frame decode(int index) {
-        RgbImage image =
-                source.read(index).resized(lease.model().width(), lease.model().height());
-        return new Frame(index, image, Suppliers.memoize(() -> stages.tokens(image))::get);
+        RgbImage whole = source.read(index);
+        RgbImage image = resized(whole, lease.model().width(), lease.model().height());
+        return new Frame(index, whole, image, Suppliers.memoize(() -> stages.tokens(image))::get);
+    }
+
+    /** Resizes as the model's own graph does, so that key frames get the masks of the ONNX file. */
+    private static RgbImage resized(RgbImage image, int width, int height) {
+        byte[] pixels = new byte[3 * width * height];
+        AxisTaps across = AxisTaps.bilinear(image.width(), width, 0, width, /* antialias= */ true);
+        AxisTaps down = AxisTaps.bilinear(image.height(), height, 0, height, /* antialias= */ true);
+        new Resampler(across, down, image.width(), 3).process(image.pixels(), pixels, 0, (byte) 0);
+        return new RgbImage(width, height, pixels);
     }
 
     @Override
@@ -98,9 +125,12 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
         var unused = inputs.get(inputs.size() - 1).after().tokens().get();
         List<byte[]> records = new ArrayList<>();
         for (Input input : inputs) {
-            List<FrameObject> objects = stages.objects(input.own().image(), tokens(input), size, minScore);
+            Frame own = input.own();
+            List<FrameObject> objects = stages.objects(own.image(), tokens(input), size, minScore).stream()
+                    .map(object -> Appearance.describe(object, object.mask(), own.decoded(), video))
+                    .toList();
             records.add(new KeyFrameCodec()
-                    .encode(Optional.of(new FrameObjects(input.own().index(), size.width(), size.height(), objects))));
+                    .encode(Optional.of(new FrameObjects(own.index(), video.width(), video.height(), objects))));
         }
         return records;
     }
@@ -149,10 +179,10 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
         return Math.max(1, (keys.last() - keys.first()) / Math.max(1, keys.size() - 1));
     }
 
-    /** An owner and a claim for each pixel, and the tokens and logits of the network. */
+    /** The colour, an owner and a claim for each pixel, and the tokens and logits of the network. */
     @Override
     public long bytes() {
-        return 8L * size.width() * size.height() + (16 << 20);
+        return 11L * size.width() * size.height() + (16 << 20);
     }
 
     @Override

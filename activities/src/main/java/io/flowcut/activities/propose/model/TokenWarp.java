@@ -51,7 +51,10 @@ record TokenWarp(FlowField flow, double error) {
         int columns = tokens.length(1);
         int width = tokens.length(2);
         float[] shifts = PlaneFilter.resize(flow.vectors(), flow.width(), flow.height(), 2, columns, rows);
+        float[] source = new float[width];
+        float[] target = new float[width];
         for (int token = 0; token < rows * columns; token++) {
+            System.arraycopy(sum, token * width, target, 0, width);
             double x = token % columns + (double) shifts[2 * token] * columns / flow.width();
             double y = Math.floorDiv(token, columns) + (double) shifts[2 * token + 1] * rows / flow.height();
             for (int row = (int) Math.floor(y) - 1; row <= y + 2; row++) {
@@ -59,15 +62,18 @@ record TokenWarp(FlowField flow, double error) {
                     double share =
                             CubicCurve.PLAIN.share(Math.abs(y - row)) * CubicCurve.PLAIN.share(Math.abs(x - column));
                     int from = inside(row, rows) * columns + inside(column, columns);
-                    add(sum, token * width, tokens.values(), from * width, width, (float) (weight * share));
+                    System.arraycopy(tokens.values(), from * width, source, 0, width);
+                    add(target, source, (float) (weight * share));
                 }
             }
+            System.arraycopy(target, 0, sum, token * width, width);
         }
     }
 
-    private static void add(float[] sum, int to, float[] values, int from, int length, float factor) {
-        for (int i = 0; i < length; i++) {
-            sum[to + i] += factor * values[from + i];
+    /** Java 17 vectorises this loop only if neither array has an offset. */
+    private static void add(float[] sum, float[] values, float factor) {
+        for (int i = 0; i < sum.length; i++) {
+            sum[i] += factor * values[i];
         }
     }
 

@@ -20,6 +20,7 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.workflows.config.AugmentationConfig;
@@ -89,6 +90,8 @@ public final class DatasetClips implements ClipSource {
     /** Whether annotated datasets count as complete. In the first recipe, a false object costs nothing there. */
     private final boolean trustsAnnotation;
 
+    private final boolean pseudoLabelled;
+
     private final long seed;
     private final int clipFrames;
     private final int height;
@@ -135,6 +138,7 @@ public final class DatasetClips implements ClipSource {
         AugmentationConfig zoomed = config.augmentation().zoomed((double) inference.width() / network.width());
         augmentation = network.predictsBoxes() && config.loop().recipe() > 0 ? asCrowdedAs(samples, zoomed) : zoomed;
         trustsAnnotation = config.loop().recipe() > 0;
+        pseudoLabelled = areMostlyUnchecked(samples);
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         height = network.height();
@@ -209,6 +213,17 @@ public final class DatasetClips implements ClipSource {
                 .average()
                 .orElse(0);
         return Settings.with(most, Map.of("copyPaste", Math.min(most.copyPaste(), PASTED_PER_OBJECT * objects)));
+    }
+
+    private static boolean areMostlyUnchecked(List<Example> samples) {
+        List<SegmentObject> objects =
+                samples.stream().flatMap(example -> example.objects().stream()).toList();
+        return 2 * objects.stream().filter(object -> object.score() < 1).count() > objects.size();
+    }
+
+    @Override
+    public boolean isPseudoLabelled() {
+        return pseudoLabelled;
     }
 
     @Override

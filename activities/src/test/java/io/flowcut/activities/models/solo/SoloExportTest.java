@@ -159,20 +159,45 @@ class SoloExportTest {
         OnnxGraph graph = new OnnxGraph("suppression");
         long[] each = {1, 3, 1};
         long[] corners = {1, 3, 2};
-        MaskNms.Instances found = new MaskNms(SoloRecipe.CURRENT.suppression())
+        MaskNms.Instances found = new MaskNms(SoloRecipe.FIRST.suppression())
                 .export(
                         new SoloHead.Output<>(
                                 graph.constant(new Tensor(each, new float[] {20, -2, 0})),
                                 graph.constant(new Tensor(each, new float[] {20, 20, 20})),
                                 graph.constant(new Tensor(each, new float[3])),
                                 Optional.of(new SoloHead.Boxes<>(
-                                        graph.constant(new Tensor(corners, new float[] {0, 0, 0, 0.25f, 0, 3})),
-                                        graph.constant(new Tensor(corners, new float[] {2, 3, 2, 3.25f, 2, 6})))),
+                                        graph.constant(new Tensor(corners, new float[] {0, 0, 0, 0.5f, 0, 3})),
+                                        graph.constant(new Tensor(corners, new float[] {2, 3, 2, 3.5f, 2, 6})))),
                                 graph.constant(new Tensor(
                                         new long[] {1, 3, 3}, new float[] {1, -1, -1, -1, 1, -1, -1, -1, 1})),
                                 graph.constant(new Tensor(new long[] {1, 3, 2, 6}, features))),
                         3);
         graph.output("scores", found.scores(), 1, 3);
         assertThat(run(graph).get(0).values()).containsExactly(new float[] {1, 0.5f, 0}, offset(0.002f));
+    }
+
+    /** The boxes of three patches drift along one object, so that only neighbours overlap enough. The fourth is on a weaker object. */
+    @Test
+    void theBoxesOfALargeObjectLeaveAPlaceForASmallOne() {
+        OnnxGraph graph = new OnnxGraph("suppression");
+        long[] each = {1, 4, 1};
+        long[] corners = {1, 4, 2};
+        SoloHead.Output<OnnxGraph.Value> head = new SoloHead.Output<>(
+                graph.constant(new Tensor(each, new float[] {20, 3, 2, 0})),
+                graph.constant(new Tensor(each, new float[] {20, 20, 20, 20})),
+                graph.constant(new Tensor(each, new float[4])),
+                Optional.of(new SoloHead.Boxes<>(
+                        graph.constant(new Tensor(corners, new float[] {0, 0, 0, 1, 0, 2, 0, 20})),
+                        graph.constant(new Tensor(corners, new float[] {2, 10, 2, 11, 2, 12, 2, 22})))),
+                graph.constant(new Tensor(each, new float[] {1, 1, 1, -1})),
+                graph.constant(new Tensor(new long[] {1, 1, 1, 4}, new float[] {10, 10, 10, -10})));
+
+        graph.output(
+                "scores",
+                new MaskNms(SoloRecipe.CURRENT.suppression()).export(head, 2).scores(),
+                1,
+                2);
+
+        assertThat(run(graph).get(0).values()).containsExactly(new float[] {1, 0.5f}, offset(0.002f));
     }
 }

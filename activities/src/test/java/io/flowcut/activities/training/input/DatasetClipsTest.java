@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DatasetClipsTest {
     private static final AugmentationConfig NONE = new AugmentationConfig(0, 1, 1, 0, 0);
@@ -402,6 +404,19 @@ class DatasetClipsTest {
                     assertSame(there.clip(p), here.clip(p));
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.8, true", "1, false"})
+    void objectsArePseudoLabelsUnlessTheirScoreSaysThatAPersonCheckedThem(String score, boolean pseudo)
+            throws IOException {
+        Path file = folder.resolve("dataset/train.json");
+        Files.writeString(file, Files.readString(file).replaceAll("\"score\":[0-9.]+", "\"score\":" + score));
+
+        try (DatasetClips clips =
+                DatasetClips.open(boxes.uri(), TrainingConfig.DEFAULT, storage, Runtimes.OBJECTNESS)) {
+            assertThat(clips.isPseudoLabelled()).isEqualTo(pseudo);
         }
     }
 }
