@@ -83,7 +83,7 @@ class ReviewBesideRunsTest {
                 assertThat(annotations).content().contains("\"car\"");
 
                 Edit.Target stale = review.target(VIDEO, 1);
-                label(frames.toString(), out, reach, there, "crf.iterations=1");
+                label(frames.toString(), out, reach, there, "crf.enabled=false");
                 assertThat(tracks(annotations, VIDEO).get(1).get("checked").asBoolean())
                         .isTrue();
                 assertThat(review.send(new Edit.Delete(), stale).statusCode()).isEqualTo(409);
@@ -93,9 +93,9 @@ class ReviewBesideRunsTest {
             assertThat(annotations).content().contains("\"bus\"");
             assertThat(Json.COMPACT
                             .readTree(s3.file("out/run.json").toFile())
-                            .at("/config/crf/iterations")
-                            .asInt())
-                    .isEqualTo(1);
+                            .at("/config/crf/enabled")
+                            .asText())
+                    .isEqualTo("false");
             assertThat(s3.keys("out")).noneMatch(key -> key.contains("staging") || key.endsWith("import.json"));
         }
     }

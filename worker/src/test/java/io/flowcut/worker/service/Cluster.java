@@ -132,10 +132,15 @@ final class Cluster implements AutoCloseable {
 
     String submitByRelease(ProgramProcess.Release release, Path inputs) throws InterruptedException {
         List<String> arguments = quick("submit", inputs.toString(), "--out", out().toString(), "--name", "t");
-        try (ProgramProcess submit = ProgramProcess.released(release, folder, "submit", environment, arguments)) {
+        try (ProgramProcess submit = beginByRelease(release, arguments)) {
             assertThat(submit.waitFor(120)).as(submit.err()).isZero();
             return submit.out().strip();
         }
+    }
+
+    /** Starts a command of a release against this cluster. */
+    ProgramProcess beginByRelease(ProgramProcess.Release release, List<String> arguments) {
+        return ProgramProcess.released(release, folder, arguments.get(0), environment, arguments);
     }
 
     /** Starts a worker and waits until it polls. */
