@@ -225,9 +225,9 @@ public final class TrackBuilder {
 
     private boolean isConfident(Tracklet tracklet) {
         return switch (rules.input()) {
-            case KEY_FRAMES, PROPAGATED, SMALL_OBJECTS -> tracklet.bestMaskScore() >= CONFIDENT;
+            case KEY_FRAMES, SMALL_OBJECTS -> tracklet.bestMaskScore() >= CONFIDENT;
             // Over all frames, most false objects would be confident once.
-            case INDIVIDUALS -> tracklet.meanMaskScore() >= CONFIDENT;
+            case INDIVIDUALS, PROPAGATED -> tracklet.meanMaskScore() >= CONFIDENT;
             case EVERY_FRAME, PROMPTS, BLOBS -> true;
         };
     }

@@ -199,4 +199,16 @@ class KeyFrameTrackingTest {
         assertThat(tracks.get(0).masks())
                 .allMatch(mask -> mask.mask().iou(Scene.box(30 + mask.frame() / 4, 20, 6, 6)) > 0.5);
     }
+
+    @Test
+    void whereAModelSeesEveryFrameOneConfidentMaskMakesNoTrack() {
+        IntFunction<List<FrameObject>> found = t -> List.of(
+                person(Scene.box(10, 20), t == 8 ? 0.7 : 0.4, RED),
+                person(Scene.box(60, 20), t == 8 ? 0.4 : 0.7, BLUE));
+
+        assertThat(track(DETECTOR, 49, 0, found)).hasSize(2);
+        assertThat(track(TrackingRules.PROPAGATED, 49, 0, found))
+                .singleElement()
+                .satisfies(track -> assertFollows(track, t -> Scene.box(60, 20)));
+    }
 }

@@ -44,7 +44,10 @@ record SoloRecipe(Loss loss, Suppression suppression, double dropout, EchoedSamp
      * neighbours, and the head would forget what it knew better.
      */
     SoloRecipe regularised() {
-        return new SoloRecipe(loss, suppression, FIRST.dropout, order, /* muon= */ false);
+        // Such a head takes legs and heads for objects. Even a suppressed mask of the whole body should remove them.
+        Suppression once =
+                new Suppression(suppression.overlappingBoxes(), suppression.sameBox(), suppression.covered(), 1);
+        return new SoloRecipe(loss, once, FIRST.dropout, order, /* muon= */ false);
     }
 
     static SoloRecipe of(TrainingLoopConfig loop) {
