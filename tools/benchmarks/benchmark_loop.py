@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -33,7 +34,10 @@ def cpu_seconds(out: Path, *command: object) -> float:
     if not kept.exists():
         if out.exists():
             shutil.rmtree(out)
-        kept.write_text(json.dumps(flowcut(*command, "--out", out, "-q").cpu_seconds))
+        # A shared scratch folder would hold the flow and the samples of earlier runs.
+        with tempfile.TemporaryDirectory(dir=out.parent) as scratch:
+            cost = flowcut(*command, "--out", out, f"--set=storage.scratch={scratch}", "-q")
+        kept.write_text(json.dumps(cost.cpu_seconds))
     return float(kept.read_text())
 
 
