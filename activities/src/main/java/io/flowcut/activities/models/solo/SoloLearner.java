@@ -71,8 +71,9 @@ public final class SoloLearner implements Learner {
                 .orElse(config.network());
         this.earlier = earlier;
         loop = config.loop();
-        boolean trained = earlier.isPresent() || pretrained();
-        recipe = trained && clips.isPseudoLabelled() ? SoloRecipe.of(loop).regularised() : SoloRecipe.of(loop);
+        recipe = startsTrained() && clips.isPseudoLabelled()
+                ? SoloRecipe.of(loop).regularised()
+                : SoloRecipe.of(loop);
         this.backbone = backbone;
         this.runtime = runtime;
         inference = Settings.with(clips.inference(network), Map.of("weights", network.weights()));
@@ -131,6 +132,10 @@ public final class SoloLearner implements Learner {
         return pretrained() ? ofBackbone + " " + ShippedModel.INSTANCES.provenance() : ofBackbone;
     }
 
+    private boolean startsTrained() {
+        return earlier.isPresent() || pretrained();
+    }
+
     private boolean pretrained() {
         return network.head().equals(NetworkConfig.PRETRAINED)
                 && network.weights().isEmpty()
@@ -148,9 +153,7 @@ public final class SoloLearner implements Learner {
         NDArray images = pixels.toType(DataType.FLOAT32, false).divi(255).transpose(0, 3, 1, 2);
         NDList each = new NDList(ComputedList.of(batch, sample -> manager.create(sample.tokens())));
         NDArray tokens = NDArrays.stack(each).reshape(batch.size(), -1, backbone.width());
-        boolean trusted = earlier.isPresent()
-                || pretrained()
-                || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
+        boolean trusted = startsTrained() || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
         return SoloLoss.of(
                 recipe.loss(), head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);
     }

@@ -152,7 +152,6 @@ public final class ModelProposer implements Proposer {
     private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
         if (summary.staged()) {
-
             Supplier<StagedPrediction> predicting = () -> {
                 NavigableSet<Integer> keyFrames = StagedPrediction.keyFrames(
                         frames,

@@ -73,8 +73,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
         stages = lease.model().stages().orElseThrow();
         this.source = source;
         this.video = video;
-        VideoInfo worked = WorkingFrames.of(video);
-        size = new FrameSize(worked.width(), worked.height());
+        size = WorkingFrames.size(video.width(), video.height());
         this.keys = keys;
         this.minScore = minScore;
     }
@@ -112,10 +111,9 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
 
     /** Resizes as the model's own graph does, so that key frames get the masks of the ONNX file. */
     private static RgbImage resized(RgbImage image, int width, int height) {
-        byte[] pixels = new byte[3 * width * height];
         AxisTaps across = AxisTaps.bilinear(image.width(), width, 0, width, /* antialias= */ true);
         AxisTaps down = AxisTaps.bilinear(image.height(), height, 0, height, /* antialias= */ true);
-        new Resampler(across, down, image.width(), 3).process(image.pixels(), pixels, 0, (byte) 0);
+        byte[] pixels = new Resampler(across, down, image.width(), 3).process(image.pixels());
         return new RgbImage(width, height, pixels);
     }
 
