@@ -1,4 +1,5 @@
 package io.flowcut.activities.base.natives;
+import org.bytedeco.opencv.global.opencv_ximgproc;
 
 import com.sun.jna.Library;
 import com.sun.jna.NativeLibrary;
@@ -135,7 +136,7 @@ public final class NativeLibraries {
                 opencv_calib3d.class,
                 // The module video links it.
                 opencv_dnn.class,
-                opencv_video.class);
+                opencv_video.class, opencv_ximgproc.class);
     }
 
     private static final class Videos {

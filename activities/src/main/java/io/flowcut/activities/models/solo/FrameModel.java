@@ -127,12 +127,14 @@ public final class FrameModel implements InstanceModel {
             }
 
             @Override
-            public List<FrameObject> objects(RgbImage image, Tensor tokens, FrameSize size, double minScore) {
+            public List<FrameObject> objects(RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore) {
                 long[] inRow = {1, (long) tokens.length(0) * tokens.length(1), tokens.length(2)};
                 List<Tensor> inputs =
                         List.of(input.of(List.of(image), height, width), new Tensor(inRow, tokens.values()));
-                return read(second.run("a frame", graph -> graph.run(inputs)), size.width(), size.height(), minScore)
-                        .get(0);
+                List<Tensor> outputs = second.run("a frame", graph -> graph.run(inputs));
+MaskLogits logits = MaskLogits.of(outputs, summary.finalMasks());
+Map<Integer, FrameObject> found = refined ? logits.masks(0, minScore, whole) : logits.masks(0, minScore, whole.width(), whole.height());
+return read(outputs, minScore, frame -> found).get(0);
             }
         });
     }
@@ -152,21 +154,17 @@ public final class FrameModel implements InstanceModel {
     private List<List<FrameObject>> predict(List<RgbImage> frames, int maskWidth, int maskHeight, double minScore) {
         RgbImage first = frames.get(0);
         byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
-        List<Tensor> outputs = network.run(
+        List<Tensor> ofNetwork = network.run(
                 frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
-        return read(
-                head.map(second -> second.run(frames.size() + " frames", graph -> graph.run(outputs)))
-                        .orElse(outputs),
-                maskWidth,
-                maskHeight,
-                minScore);
+        List<Tensor> outputs = head.map(second -> second.run(frames.size() + " frames", graph -> graph.run(ofNetwork))).orElse(ofNetwork);
+return read(outputs, minScore, frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight));
     }
 
-    private List<List<FrameObject>> read(List<Tensor> outputs, int maskWidth, int maskHeight, double minScore) {
+    private List<List<FrameObject>> read(List<Tensor> outputs, double minScore, IntFunction<Map<Integer, FrameObject>> masksOfFrame) {
         warnIfFull(outputs.get(0), minScore);
         float[] classes = outputs.get(2).values();
         return IntStream.range(0, outputs.get(0).length(0))
-                .mapToObj(frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight).entrySet().stream()
+                .mapToObj(frame -> masksOfFrame.apply(frame).entrySet().stream()
                         .map(one -> one.getValue().with(null, className(classes, one.getKey()), null))
                         .toList())
                 .toList();

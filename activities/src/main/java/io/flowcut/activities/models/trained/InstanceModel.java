@@ -42,8 +42,13 @@ public interface InstanceModel extends AutoCloseable {
         /** (rows, columns, width). */
         Tensor tokens(RgbImage image);
 
-        /** The objects of an image with these tokens, as disjoint masks of a size. */
-        List<FrameObject> objects(RgbImage image, Tensor tokens, FrameSize size, double minScore);
+        /**
+ * The objects of an image with these tokens, as disjoint masks.
+ *
+ * @param whole the same image at the size that the masks get
+ * @param refined whether its edges refine their outlines
+ */
+        List<FrameObject> objects(RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore);
     }
 
     default Optional<Stages> stages() {

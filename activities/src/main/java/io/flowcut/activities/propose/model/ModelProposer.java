@@ -83,14 +83,14 @@ public final class ModelProposer implements Proposer {
     public List<Stage> stages() {
         return List.of(
                 Stage.of(Step.PREDICT, Scope.CHUNK, all, (keys, chunk) -> List.of(key(keys, chunk)), this::predict)
-                        .reading(config));
+                        .reading(summary.staged() ? new Record[] {config, all.crf()} : new Record[] {config}));
     }
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
         String identity = summary.digest()
                 + (findsIndividuals() ? " with colours" : "")
-                + (summary.staged() ? " in stages " + StagedPrediction.VERSION : "");
+                + (summary.staged() ? " in stages " + StagedPrediction.VERSION : "") + (isGuided() ? " guided" : "");
         StepKey key = PredictStep.key(keys.video(), chunk, config, identity);
         return inKeyFrames
                 ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
@@ -135,7 +135,12 @@ public final class ModelProposer implements Proposer {
         return inKeyFrames && keyFrames().rate() == 0;
     }
 
-    private DetectorConfig keyFrames() {
+    /** In a staged model, a guided filter takes the place of the CRF, which would be too slow for every frame. */
+private boolean isGuided() {
+return summary.staged() && all.crf().enabled();
+}
+
+private DetectorConfig keyFrames() {
         return new DetectorConfig("", 0, config.rate() > 0 || summary.ofScene() ? config.rate() : RATE, 1, false);
     }
 
@@ -159,7 +164,7 @@ public final class ModelProposer implements Proposer {
                         VideoIndex.seconds(video, host.store()),
                         keyFrames().rate());
                 return new StagedPrediction(
-                        model.open(), host.videos().apply(video), video, keyFrames, config.minScore());
+                        model.open(), host.videos().apply(video), video, keyFrames, isGuided(), config.minScore());
             };
             return host.runner().run(key(keys, frames), frames, predicting, host.store(), progress);
         }

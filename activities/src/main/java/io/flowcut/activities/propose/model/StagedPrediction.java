@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  */
 final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     /** To be raised whenever the same frames and model give other objects. */
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     /** Key frames lie at both ends of each block of so many frames. So a chunk of the default length needs no frame of another one. */
     private static final int BLOCK = 16;
@@ -45,7 +45,8 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     private final FrameSource source;
     private final VideoInfo video;
     private final FrameSize size;
-    private final double minScore;
+    private final boolean refined;
+private final double minScore;
     private final NavigableSet<Integer> keys;
     private final NavigableMap<Integer, Frame> decoded = new TreeMap<>();
 
@@ -62,20 +63,22 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     /**
      * @param lease closed with this, as is the source
      * @param keys as {@link #keyFrames} gives them
+     * @param refined whether the edges of a frame refine its masks
      */
     StagedPrediction(
             Lease<InstanceModel> lease,
             FrameSource source,
             VideoInfo video,
             NavigableSet<Integer> keys,
-            double minScore) {
+            boolean refined, double minScore) {
         this.lease = lease;
         stages = lease.model().stages().orElseThrow();
         this.source = source;
         this.video = video;
         size = WorkingFrames.size(video.width(), video.height());
         this.keys = keys;
-        this.minScore = minScore;
+        this.refined = refined;
+this.minScore = minScore;
     }
 
     /** Those of the blocks that a chunk touches, evenly spaced in each. They do not depend on how the video is divided into chunks. */
@@ -109,7 +112,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
         return new Frame(index, whole, image, Suppliers.memoize(() -> stages.tokens(image))::get);
     }
 
-    /** Resizes as the model's own graph does, so that key frames get the masks of the ONNX file. */
+    /** Resizes as the model's own graph does, so that key frames get the logits of the ONNX file. */
     private static RgbImage resized(RgbImage image, int width, int height) {
         AxisTaps across = AxisTaps.bilinear(image.width(), width, 0, width, /* antialias= */ true);
         AxisTaps down = AxisTaps.bilinear(image.height(), height, 0, height, /* antialias= */ true);
@@ -124,7 +127,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
         List<byte[]> records = new ArrayList<>();
         for (Input input : inputs) {
             Frame own = input.own();
-            List<FrameObject> objects = stages.objects(own.image(), tokens(input), size, minScore).stream()
+            List<FrameObject> objects = stages.objects(own.image(), tokens(input), own.decoded(), refined, minScore).stream()
                     .map(object -> Appearance.describe(object, object.mask(), own.decoded(), video))
                     .toList();
             records.add(new KeyFrameCodec()
@@ -177,10 +180,10 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
         return Math.max(1, (keys.last() - keys.first()) / Math.max(1, keys.size() - 1));
     }
 
-    /** The colour, an owner and a claim for each pixel, and the tokens and logits of the network. */
+    /** The colour, an owner and a claim for each pixel, and the tokens and logits of the network. The frames of a batch share the planes of the guided filter. */
     @Override
     public long bytes() {
-        return 11L * size.width() * size.height() + (16 << 20);
+        return (11L + 56 / batch()) * size.width() * size.height() + (16 << 20);
     }
 
     @Override

@@ -27,7 +27,11 @@ class SoloLossTest {
 
     private static float[] terms(
             float objectness, boolean complete, byte[] marks, Optional<Float> boxSide, Target... targets) {
-        try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
+        return terms(SoloRecipe.CURRENT, objectness, complete, marks, boxSide, targets);
+}
+
+private static float[] terms(SoloRecipe recipe, float objectness, boolean complete, byte[] marks, Optional<Float> boxSide, Target... targets) {
+try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             SoloHead.Output<NDArray> output = new SoloHead.Output<>(
                     manager.create(new float[] {objectness, -30}, new Shape(1, 2, 1)),
                     manager.zeros(new Shape(1, 2, 1)),
@@ -37,7 +41,7 @@ class SoloLossTest {
                     manager.zeros(new Shape(1, 2, 3)),
                     manager.ones(new Shape(1, 3, 4, 8)));
             EncodedSample sample = new EncodedSample(new byte[0], new float[0], List.of(targets), complete, marks);
-            return SoloLoss.of(SoloRecipe.CURRENT.loss(), output, List.of(sample), true, new SplittableRandom(0))
+            return SoloLoss.of(recipe.loss(), output, List.of(sample), true, new SplittableRandom(0))
                     .layers()
                     .toFloatArray();
         }
@@ -77,7 +81,15 @@ class SoloLossTest {
     }
 
     @Test
-    void theBoxOfTheLabelCostsLeast() {
+    void theReleasedRecipeKeepsItsHigherPenaltyForFalseObjects() {
+byte[] refuted = {TrainingClip.REFUTED, 0};
+
+assertThat(terms(SoloRecipe.FIRST, 3, true, new byte[0], Optional.empty())[0]).isGreaterThan(10);
+assertThat(terms(SoloRecipe.FIRST, 3, false, refuted, Optional.empty())[0]).isGreaterThan(10);
+}
+
+@Test
+void theBoxOfTheLabelCostsLeast() {
         Target target = inFirstPatch(16, false);
         assertThat(terms(5, false, Optional.of(0.25f), target)[0])
                 .isLessThan(terms(5, false, Optional.of(0.1f), target)[0])

@@ -1,0 +1,68 @@
+package io.flowcut.activities.models.solo;
+
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.global.opencv_ximgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.Size;
+import org.bytedeco.opencv.opencv_ximgproc.GuidedFilter;
+
+/**
+ * Moves the outline of an enlarged mask to the edges of the image, by the fast guided filter (He and Sun, 2015). Where colours do not tell an object from
+ * its surroundings, that filter only blurs, and would erase thin parts. So most of what a plain blur removes is added again.
+ *
+ * @param radius of the filter's window, in pixels of the image
+ */
+record GuidedUpsampling(int radius) {
+    /** A window has to hold sure pixels from both sides of the outline. */
+    private static final double RADIUS_IN_CELLS = 2.5;
+
+    /** The filter fits its coefficients on a smaller copy of the image, in which the window has this radius. */
+    private static final int REDUCED_RADIUS = 4;
+
+    /** Colours that vary less than this, in squared levels, are noise. */
+    private static final double NOISE_VARIANCE = 10;
+
+    /** The network is too sure of its outlines for colours to move them. */
+    private static final float TEMPERATURE = 2;
+
+    private static final double RESTORED = 0.8;
+    private static final int ITERATIONS = 2;
+
+    /** For masks of which one value covers a square with a side of so many pixels. */
+    static GuidedUpsampling ofCells(double side) {
+        return new GuidedUpsampling((int) Math.max(1, Math.round(RADIUS_IN_CELLS * side)));
+    }
+
+    /** The probability of each pixel of an image, from logits that were interpolated to its size. */
+    float[] probabilities(RgbImage image, float[] logits) {
+        float[] soft = new float[logits.length];
+        for (int i = 0; i < soft.length; i++) {
+            soft[i] = 1 / (1 + (float) Math.exp(-logits[i] / TEMPERATURE));
+        }
+        // The smaller copy of a narrow image must not be empty.
+        int full = Math.min(radius, Math.min(image.width(), image.height()));
+        int reduced = Math.min(full, REDUCED_RADIUS);
+        double scale = (2.0 * reduced + 1) / (2 * full + 1);
+        try (Mat guide = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3);
+                GuidedFilter filter = opencv_ximgproc.createGuidedFilter(guide, reduced, NOISE_VARIANCE, scale);
+                Mat given = PlaneFilter.mat(soft, image.width(), image.height(), 1);
+                Mat mask = given.clone();
+                Mat filtered = new Mat();
+                Size window = new Size(2 * full + 1, 2 * full + 1)) {
+            for (int i = 0; i < ITERATIONS; i++) {
+                filter.filter(mask, filtered);
+                // On a uniform image, the guided filter equals these two box filters.
+                opencv_imgproc.blur(mask, mask, window);
+                opencv_imgproc.blur(mask, mask, window);
+                opencv_core.subtract(given, mask, mask);
+                opencv_core.scaleAdd(mask, RESTORED, filtered, mask);
+                opencv_imgproc.threshold(mask, mask, 0, 0, opencv_imgproc.THRESH_TOZERO);
+                opencv_imgproc.threshold(mask, mask, 1, 0, opencv_imgproc.THRESH_TRUNC);
+            }
+            return PlaneFilter.floats(mask);
+        }
+    }
+}
