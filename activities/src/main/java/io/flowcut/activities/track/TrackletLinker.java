@@ -1,4 +1,5 @@
 package io.flowcut.activities.track;
+import java.util.Set;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -23,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins tracklets that are one object which was not seen for a while, the most alike pair first. The later one starts at
- * most {@code matching.relinkGap} frames after a sighting of the earlier one, which was not seen while the later one was.
+ * most {@code matching.relinkGap} frames after a sighting of the earlier one, which was not seen together with the later one.
  * What passes behind something narrow is seen at both sides of it for a while, so sightings much smaller than usual do not
  * count. Their likeness is the product of
  *
  * <ul>
- *   <li>colour: the Bhattacharyya coefficient of their mean histograms, or the similarity of their mean embeddings to the power of 4; either to the power of 1.5,
+ *   <li>colour: the Bhattacharyya coefficient of their mean histograms, or the similarity of their mean embeddings to {@linkplain TrackingRules#embeddingPower a power}; either to the power of 1.5,
  *   <li>size: the ratio of their areas, to the power of 1/4,
  *   <li>place: a Gaussian of the distance between where the later one starts and where the earlier one is expected then
  *       by the camera's motion and by the own motion of either, of both or of none,
@@ -47,8 +48,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
     private static final double COLOUR_POWER = 1.5;
     private static final double SIZE_POWER = 0.25;
 
-    /** Mean embeddings of different objects are still much alike. */
-    private static final double EMBEDDING_POWER = 4;
+    
     /** Expected miss in units of the object's size, and how it grows a frame. */
     private static final double MISS = 0.8;
 
@@ -185,10 +185,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
         if (last == null || later.tracklet.hasSettled() || start - last > longestGap()) {
             return 0;
         }
-        Integer next = earlier.whole.ceilingKey(start + rules.handover());
-        if (next != null && next <= later.whole.lastKey()) {
-            return 0;
-        }
+        if (areSeenTogether(earlier, later)) { return 0; }
         double colour = colourLikeness(earlier, later);
         Collection<Sighting> before =
                 earlier.whole.headMap(start, false).descendingMap().values();
@@ -217,13 +214,22 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
                         * Math.exp(-0.5 * miss * miss - (double) gap / longestGap());
     }
 
-    private static boolean isAtBorder(Sighting sighting) {
+    private boolean areSeenTogether(Described earlier, Described later) {
+Set<Integer> meanwhile = earlier.whole.subMap(later.whole.firstKey(), true, later.whole.lastKey(), true).keySet();
+if (rules.handover() == 0) {
+return !meanwhile.isEmpty();
+}
+// Two tracklets take turns in one object when its appearance flickers.
+return meanwhile.stream().filter(later.whole::containsKey).skip(rules.handover()).findAny().isPresent();
+}
+
+private static boolean isAtBorder(Sighting sighting) {
         return sighting.object().mask().touchesBorder();
     }
 
-    private static double colourLikeness(Described earlier, Described later) {
+    private double colourLikeness(Described earlier, Described later) {
         if (earlier.embedding != null && later.embedding != null) {
-            return Math.pow(earlier.embedding.similarity(later.embedding), EMBEDDING_POWER);
+            return Math.pow(earlier.embedding.similarity(later.embedding), rules.embeddingPower());
         }
         double shared = 0;
         for (int i = 0; i < earlier.colours.length; i++) {
