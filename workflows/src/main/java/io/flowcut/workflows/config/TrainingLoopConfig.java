@@ -83,5 +83,5 @@ public record TrainingLoopConfig(
         int recipe)
         implements Strict {
     public static final TrainingLoopConfig DEFAULT = new TrainingLoopConfig(
-            2400, 4, 1, 2e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 1, 100, 0, 0, 5, 1024, 1);
+            2100, 4, 1, 2e-3, 1, 0.05, 30, "cosine", 1, "auto", "auto", 0, 1, 100, 0, 0, 5, 1024, 1);
 }
