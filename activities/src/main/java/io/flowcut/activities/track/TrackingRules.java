@@ -122,11 +122,11 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
      * The power of the similarity of two tracklets' mean embeddings, since those of different objects are still much alike. What is seen in every frame is
      * mostly lost because its light has changed or it is partly occluded, so its colours count less.
      */
-int embeddingPower() {
-return input == Input.PROPAGATED ? 2 : 4;
-}
+    int embeddingPower() {
+        return input == Input.PROPAGATED ? 2 : 4;
+    }
 
-/** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */
+    /** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */
     int handover() {
         return input == Input.PROPAGATED ? KEY_FRAME_STEP - 1 : 0;
     }

@@ -1,5 +1,4 @@
 package io.flowcut.activities.track;
-import java.util.Set;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -17,6 +16,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -48,7 +48,6 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
     private static final double COLOUR_POWER = 1.5;
     private static final double SIZE_POWER = 0.25;
 
-    
     /** Expected miss in units of the object's size, and how it grows a frame. */
     private static final double MISS = 0.8;
 
@@ -185,7 +184,9 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
         if (last == null || later.tracklet.hasSettled() || start - last > longestGap()) {
             return 0;
         }
-        if (areSeenTogether(earlier, later)) { return 0; }
+        if (areSeenTogether(earlier, later)) {
+            return 0;
+        }
         double colour = colourLikeness(earlier, later);
         Collection<Sighting> before =
                 earlier.whole.headMap(start, false).descendingMap().values();
@@ -215,15 +216,21 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
     }
 
     private boolean areSeenTogether(Described earlier, Described later) {
-Set<Integer> meanwhile = earlier.whole.subMap(later.whole.firstKey(), true, later.whole.lastKey(), true).keySet();
-if (rules.handover() == 0) {
-return !meanwhile.isEmpty();
-}
-// Two tracklets take turns in one object when its appearance flickers.
-return meanwhile.stream().filter(later.whole::containsKey).skip(rules.handover()).findAny().isPresent();
-}
+        Set<Integer> meanwhile = earlier.whole
+                .subMap(later.whole.firstKey(), true, later.whole.lastKey(), true)
+                .keySet();
+        if (rules.handover() == 0) {
+            return !meanwhile.isEmpty();
+        }
+        // Two tracklets take turns in one object when its appearance flickers.
+        return meanwhile.stream()
+                .filter(later.whole::containsKey)
+                .skip(rules.handover())
+                .findAny()
+                .isPresent();
+    }
 
-private static boolean isAtBorder(Sighting sighting) {
+    private static boolean isAtBorder(Sighting sighting) {
         return sighting.object().mask().touchesBorder();
     }
 

@@ -202,26 +202,28 @@ class KeyFrameTrackingTest {
 
     @Test
     void whereAModelSeesEveryFrameAnObjectInFlickeringLightKeepsOneTrack() {
-Embedding lit = Embedding.of(new float[] {0.6f, 1});
-// Masks that differ so much are not linked from frame to frame.
-IntFunction<List<FrameObject>> found = t -> List.of(t / STRIDE % 2 == 0
- ? person(Scene.box(20, 20, 20, 20), 0.9, RED)
- : person(Scene.box(28, 28, 20, 20), 0.9, lit));
+        Embedding lit = Embedding.of(new float[] {0.6f, 1});
+        // Masks that differ so much are not linked from frame to frame.
+        IntFunction<List<FrameObject>> found = t -> List.of(
+                t / STRIDE % 2 == 0
+                        ? person(Scene.box(20, 20, 20, 20), 0.9, RED)
+                        : person(Scene.box(28, 28, 20, 20), 0.9, lit));
 
-assertThat(track(DETECTOR, 97, 0, found)).hasSize(2);
-assertThat(track(TrackingRules.PROPAGATED, 97, 0, found)).hasSize(1);
-}
+        assertThat(track(DETECTOR, 97, 0, found)).hasSize(2);
+        assertThat(track(TrackingRules.PROPAGATED, 97, 0, found)).hasSize(1);
+    }
 
-@Test
-void neighboursThatLookAlikeStayTwoTracksWhereAModelSeesEveryFrame() {
-FrameObject first = person(Scene.box(20, 20, 10, 30), 0.9, RED);
-FrameObject second = person(Scene.box(30, 20, 10, 30), 0.9, RED);
+    @Test
+    void neighboursThatLookAlikeStayTwoTracksWhereAModelSeesEveryFrame() {
+        FrameObject first = person(Scene.box(20, 20, 10, 30), 0.9, RED);
+        FrameObject second = person(Scene.box(30, 20, 10, 30), 0.9, RED);
 
-assertThat(track(TrackingRules.PROPAGATED, 97, 0, t -> t < 40 ? List.of(first) : List.of(first, second))).hasSize(2);
-}
+        assertThat(track(TrackingRules.PROPAGATED, 97, 0, t -> t < 40 ? List.of(first) : List.of(first, second)))
+                .hasSize(2);
+    }
 
-@Test
-void whereAModelSeesEveryFrameOneConfidentMaskMakesNoTrack() {
+    @Test
+    void whereAModelSeesEveryFrameOneConfidentMaskMakesNoTrack() {
         IntFunction<List<FrameObject>> found = t -> List.of(
                 person(Scene.box(10, 20), t == 8 ? 0.7 : 0.4, RED),
                 person(Scene.box(60, 20), t == 8 ? 0.4 : 0.7, BLUE));

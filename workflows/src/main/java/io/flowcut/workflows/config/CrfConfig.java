@@ -16,7 +16,8 @@ import io.flowcut.workflows.upgrade.Strict;
  */
 @Section("crf")
 public record CrfConfig(
-        @Setting("whether masks are refined by a dense CRF, or those of the default trained model by a guided filter") boolean enabled,
+        @Setting("whether masks are refined by a dense CRF, or those of the default trained model by a guided filter")
+        boolean enabled,
 
         @Setting(value = "maximum number of mean-field iterations", min = 1, max = 100)
         int iterations,

@@ -1,5 +1,4 @@
 package io.flowcut.activities.base.natives;
-import org.bytedeco.opencv.global.opencv_ximgproc;
 
 import com.sun.jna.Library;
 import com.sun.jna.NativeLibrary;
@@ -32,6 +31,7 @@ import org.bytedeco.opencv.global.opencv_highgui;
 import org.bytedeco.opencv.global.opencv_imgcodecs;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.global.opencv_video;
+import org.bytedeco.opencv.global.opencv_ximgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
@@ -136,7 +136,8 @@ public final class NativeLibraries {
                 opencv_calib3d.class,
                 // The module video links it.
                 opencv_dnn.class,
-                opencv_video.class, opencv_ximgproc.class);
+                opencv_video.class,
+                opencv_ximgproc.class);
     }
 
     private static final class Videos {

@@ -2,7 +2,6 @@ package io.flowcut.activities.models.solo;
 
 import com.google.common.primitives.Bytes;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.layers.Tensor;
@@ -127,14 +126,17 @@ public final class FrameModel implements InstanceModel {
             }
 
             @Override
-            public List<FrameObject> objects(RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore) {
+            public List<FrameObject> objects(
+                    RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore) {
                 long[] inRow = {1, (long) tokens.length(0) * tokens.length(1), tokens.length(2)};
                 List<Tensor> inputs =
                         List.of(input.of(List.of(image), height, width), new Tensor(inRow, tokens.values()));
                 List<Tensor> outputs = second.run("a frame", graph -> graph.run(inputs));
-MaskLogits logits = MaskLogits.of(outputs, summary.finalMasks());
-Map<Integer, FrameObject> found = refined ? logits.masks(0, minScore, whole) : logits.masks(0, minScore, whole.width(), whole.height());
-return read(outputs, minScore, frame -> found).get(0);
+                MaskLogits logits = MaskLogits.of(outputs, summary.finalMasks());
+                Map<Integer, FrameObject> found = refined
+                        ? logits.masks(0, minScore, whole)
+                        : logits.masks(0, minScore, whole.width(), whole.height());
+                return read(outputs, minScore, frame -> found).get(0);
             }
         });
     }
@@ -156,11 +158,13 @@ return read(outputs, minScore, frame -> found).get(0);
         byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
         List<Tensor> ofNetwork = network.run(
                 frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
-        List<Tensor> outputs = head.map(second -> second.run(frames.size() + " frames", graph -> graph.run(ofNetwork))).orElse(ofNetwork);
-return read(outputs, minScore, frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight));
+        List<Tensor> outputs = head.map(second -> second.run(frames.size() + " frames", graph -> graph.run(ofNetwork)))
+                .orElse(ofNetwork);
+        return read(outputs, minScore, frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight));
     }
 
-    private List<List<FrameObject>> read(List<Tensor> outputs, double minScore, IntFunction<Map<Integer, FrameObject>> masksOfFrame) {
+    private List<List<FrameObject>> read(
+            List<Tensor> outputs, double minScore, IntFunction<Map<Integer, FrameObject>> masksOfFrame) {
         warnIfFull(outputs.get(0), minScore);
         float[] classes = outputs.get(2).values();
         return IntStream.range(0, outputs.get(0).length(0))

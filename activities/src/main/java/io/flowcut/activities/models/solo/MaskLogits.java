@@ -1,7 +1,6 @@
 package io.flowcut.activities.models.solo;
-import io.flowcut.activities.image.RgbImage;
-import java.util.function.BiFunction;
 
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
  * The instances of a batch of frames, as the head gives them.
@@ -41,38 +41,39 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
      * instance with the highest product of score and probability.
      */
     Map<Integer, FrameObject> masks(int frame, double minScore, int width, int height) {
-return disjoint(frame, minScore, width, height, (instance, box) -> {
-    float score = scores.values()[instance];
-    float[] values = enlarged(instance, box, width, height);
-    for (int i = 0; i < values.length; i++) {
-        values[i] = values[i] > 0 ? score / (1 + (float) Math.exp(-values[i])) : 0;
+        return disjoint(frame, minScore, width, height, (instance, box) -> {
+            float score = scores.values()[instance];
+            float[] values = enlarged(instance, box, width, height);
+            for (int i = 0; i < values.length; i++) {
+                values[i] = values[i] > 0 ? score / (1 + (float) Math.exp(-values[i])) : 0;
+            }
+            return new Claims(box, values);
+        });
     }
-    return new Claims(box, values);
-});
-}
 
-/** The same at the size of the frame's image, with outlines that follow its edges. */
-Map<Integer, FrameObject> masks(int frame, double minScore, RgbImage image) {
-int width = image.width();
-int height = image.height();
-GuidedUpsampling upsampling = GuidedUpsampling.ofCells(Math.sqrt((double) width * height / (rows * columns)));
-int margin = upsampling.radius() / 2;
-return disjoint(frame, minScore, width, height, (instance, reach) -> {
-    Box box = reach.grown(margin, margin).within(new Box(0, 0, width, height));
-    float score = scores.values()[instance];
-    float[] values = upsampling.probabilities(image.cut(box), enlarged(instance, box, width, height));
-    for (int i = 0; i < values.length; i++) {
-        values[i] = values[i] > 0.5 ? score * values[i] : 0;
+    /** The same at the size of the frame's image, with outlines that follow its edges. */
+    Map<Integer, FrameObject> masks(int frame, double minScore, RgbImage image) {
+        int width = image.width();
+        int height = image.height();
+        GuidedUpsampling upsampling = GuidedUpsampling.ofCells(Math.sqrt((double) width * height / (rows * columns)));
+        int margin = upsampling.radius() / 2;
+        return disjoint(frame, minScore, width, height, (instance, reach) -> {
+            Box box = reach.grown(margin, margin).within(new Box(0, 0, width, height));
+            float score = scores.values()[instance];
+            float[] values = upsampling.probabilities(image.cut(box), enlarged(instance, box, width, height));
+            for (int i = 0; i < values.length; i++) {
+                values[i] = values[i] > 0.5 ? score * values[i] : 0;
+            }
+            return new Claims(box, values);
+        });
     }
-    return new Claims(box, values);
-});
-}
 
-/** @param values for each pixel of the box, the product of an instance's score and probability, or 0 outside its mask */
-private record Claims(Box box, float[] values) {}
+    /** @param values for each pixel of the box, the product of an instance's score and probability, or 0 outside its mask */
+    private record Claims(Box box, float[] values) {}
 
-/** @param claimsOf is given an instance and its {@link #reach} */
-private Map<Integer, FrameObject> disjoint(int frame, double minScore, int width, int height, BiFunction<Integer, Box, Claims> claimsOf) {
+    /** @param claimsOf is given an instance and its {@link #reach} */
+    private Map<Integer, FrameObject> disjoint(
+            int frame, double minScore, int width, int height, BiFunction<Integer, Box, Claims> claimsOf) {
         int count = scores.length(1);
         int[] owner = new int[width * height];
         Arrays.fill(owner, -1);
@@ -85,7 +86,7 @@ private Map<Integer, FrameObject> disjoint(int frame, double minScore, int width
                 continue;
             }
             Claims claims = claimsOf.apply(instance, reach.get());
-Box box = claims.box();
+            Box box = claims.box();
             boxes.put(instance, box);
             for (int y = box.top(); y < box.bottom(); y++) {
                 for (int x = box.left(); x < box.right(); x++) {
@@ -121,17 +122,18 @@ Box box = claims.box();
     }
 
     /** The logits of an instance in a box of a frame of this size. */
-private float[] enlarged(int instance, Box box, int width, int height) {
-float[] values = new float[box.width() * box.height()];
-int pixel = 0;
-for (int y = box.top(); y < box.bottom(); y++) {
-for (int x = box.left(); x < box.right(); x++) {
-values[pixel++] = at(instance, (x + 0.5f) * columns / width - 0.5f, (y + 0.5f) * rows / height - 0.5f);
-}}
-return values;
-}
+    private float[] enlarged(int instance, Box box, int width, int height) {
+        float[] values = new float[box.width() * box.height()];
+        int pixel = 0;
+        for (int y = box.top(); y < box.bottom(); y++) {
+            for (int x = box.left(); x < box.right(); x++) {
+                values[pixel++] = at(instance, (x + 0.5f) * columns / width - 0.5f, (y + 0.5f) * rows / height - 0.5f);
+            }
+        }
+        return values;
+    }
 
-/** Bilinear, with the border repeated. */
+    /** Bilinear, with the border repeated. */
     private float at(int instance, float x, float y) {
         int left = Math.max(0, (int) x);
         int top = Math.max(0, (int) y);

@@ -1,6 +1,5 @@
 package io.flowcut.activities.models.trained;
 
-import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
@@ -43,11 +42,11 @@ public interface InstanceModel extends AutoCloseable {
         Tensor tokens(RgbImage image);
 
         /**
- * The objects of an image with these tokens, as disjoint masks.
- *
- * @param whole the same image at the size that the masks get
- * @param refined whether its edges refine their outlines
- */
+         * The objects of an image with these tokens, as disjoint masks.
+         *
+         * @param whole the same image at the size that the masks get
+         * @param refined whether its edges refine their outlines
+         */
         List<FrameObject> objects(RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore);
     }
 

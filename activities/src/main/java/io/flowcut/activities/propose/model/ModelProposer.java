@@ -90,7 +90,8 @@ public final class ModelProposer implements Proposer {
     public StepKey key(VideoKeys keys, FrameRange chunk) {
         String identity = summary.digest()
                 + (findsIndividuals() ? " with colours" : "")
-                + (summary.staged() ? " in stages " + StagedPrediction.VERSION : "") + (isGuided() ? " guided" : "");
+                + (summary.staged() ? " in stages " + StagedPrediction.VERSION : "")
+                + (isGuided() ? " guided" : "");
         StepKey key = PredictStep.key(keys.video(), chunk, config, identity);
         return inKeyFrames
                 ? key.input(DetectStep.key(keys.video(), chunk, keyFrames(), "").hex())
@@ -136,11 +137,11 @@ public final class ModelProposer implements Proposer {
     }
 
     /** In a staged model, a guided filter takes the place of the CRF, which would be too slow for every frame. */
-private boolean isGuided() {
-return summary.staged() && all.crf().enabled();
-}
+    private boolean isGuided() {
+        return summary.staged() && all.crf().enabled();
+    }
 
-private DetectorConfig keyFrames() {
+    private DetectorConfig keyFrames() {
         return new DetectorConfig("", 0, config.rate() > 0 || summary.ofScene() ? config.rate() : RATE, 1, false);
     }
 

@@ -46,7 +46,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     private final VideoInfo video;
     private final FrameSize size;
     private final boolean refined;
-private final double minScore;
+    private final double minScore;
     private final NavigableSet<Integer> keys;
     private final NavigableMap<Integer, Frame> decoded = new TreeMap<>();
 
@@ -70,7 +70,8 @@ private final double minScore;
             FrameSource source,
             VideoInfo video,
             NavigableSet<Integer> keys,
-            boolean refined, double minScore) {
+            boolean refined,
+            double minScore) {
         this.lease = lease;
         stages = lease.model().stages().orElseThrow();
         this.source = source;
@@ -78,7 +79,7 @@ private final double minScore;
         size = WorkingFrames.size(video.width(), video.height());
         this.keys = keys;
         this.refined = refined;
-this.minScore = minScore;
+        this.minScore = minScore;
     }
 
     /** Those of the blocks that a chunk touches, evenly spaced in each. They do not depend on how the video is divided into chunks. */
@@ -127,9 +128,10 @@ this.minScore = minScore;
         List<byte[]> records = new ArrayList<>();
         for (Input input : inputs) {
             Frame own = input.own();
-            List<FrameObject> objects = stages.objects(own.image(), tokens(input), own.decoded(), refined, minScore).stream()
-                    .map(object -> Appearance.describe(object, object.mask(), own.decoded(), video))
-                    .toList();
+            List<FrameObject> objects =
+                    stages.objects(own.image(), tokens(input), own.decoded(), refined, minScore).stream()
+                            .map(object -> Appearance.describe(object, object.mask(), own.decoded(), video))
+                            .toList();
             records.add(new KeyFrameCodec()
                     .encode(Optional.of(new FrameObjects(own.index(), video.width(), video.height(), objects))));
         }

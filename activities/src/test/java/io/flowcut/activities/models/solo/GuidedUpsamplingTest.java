@@ -1,19 +1,17 @@
 package io.flowcut.activities.models.solo;
-import io.flowcut.activities.image.RgbImage;
-import org.junit.jupiter.api.Test;
-import io.flowcut.activities.objects.Rle;
-import java.util.List;
-import io.flowcut.workflows.video.Box;
-import io.flowcut.activities.models.layers.Tensor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.video.Box;
+import java.util.List;
 import java.util.function.IntToDoubleFunction;
+import org.junit.jupiter.api.Test;
 
 class GuidedUpsamplingTest {
     private static final int CELLS = 16;
-
-    
 
     /** One instance, whose logits depend on the column alone. */
     private static MaskLogits instance(IntToDoubleFunction logitOfColumn) {

@@ -28,10 +28,16 @@ class SoloLossTest {
     private static float[] terms(
             float objectness, boolean complete, byte[] marks, Optional<Float> boxSide, Target... targets) {
         return terms(SoloRecipe.CURRENT, objectness, complete, marks, boxSide, targets);
-}
+    }
 
-private static float[] terms(SoloRecipe recipe, float objectness, boolean complete, byte[] marks, Optional<Float> boxSide, Target... targets) {
-try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
+    private static float[] terms(
+            SoloRecipe recipe,
+            float objectness,
+            boolean complete,
+            byte[] marks,
+            Optional<Float> boxSide,
+            Target... targets) {
+        try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             SoloHead.Output<NDArray> output = new SoloHead.Output<>(
                     manager.create(new float[] {objectness, -30}, new Shape(1, 2, 1)),
                     manager.zeros(new Shape(1, 2, 1)),
@@ -82,14 +88,16 @@ try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Dev
 
     @Test
     void theReleasedRecipeKeepsItsHigherPenaltyForFalseObjects() {
-byte[] refuted = {TrainingClip.REFUTED, 0};
+        byte[] refuted = {TrainingClip.REFUTED, 0};
 
-assertThat(terms(SoloRecipe.FIRST, 3, true, new byte[0], Optional.empty())[0]).isGreaterThan(10);
-assertThat(terms(SoloRecipe.FIRST, 3, false, refuted, Optional.empty())[0]).isGreaterThan(10);
-}
+        assertThat(terms(SoloRecipe.FIRST, 3, true, new byte[0], Optional.empty())[0])
+                .isGreaterThan(10);
+        assertThat(terms(SoloRecipe.FIRST, 3, false, refuted, Optional.empty())[0])
+                .isGreaterThan(10);
+    }
 
-@Test
-void theBoxOfTheLabelCostsLeast() {
+    @Test
+    void theBoxOfTheLabelCostsLeast() {
         Target target = inFirstPatch(16, false);
         assertThat(terms(5, false, Optional.of(0.25f), target)[0])
                 .isLessThan(terms(5, false, Optional.of(0.1f), target)[0])
