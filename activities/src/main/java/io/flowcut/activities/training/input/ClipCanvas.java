@@ -214,6 +214,16 @@ final class ClipCanvas {
         return mask;
     }
 
+    /** Rotates all that was put down, on a canvas of one frame without descriptors. */
+    void rotate(double degrees) {
+        Rotation rotation = new Rotation(degrees, width, height);
+        rotation.applyToImage(rgb, GREY);
+        rotation.applyToLabels(labels);
+        if (marks.length > 0) {
+            rotation.applyToLabels(marks);
+        }
+    }
+
     /** Changes the colours of all that was put down. */
     void recolour(SeededRandom random, double strength) {
         recolour(rgb, random, strength);

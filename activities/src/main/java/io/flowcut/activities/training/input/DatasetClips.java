@@ -64,6 +64,11 @@ public final class DatasetClips implements ClipSource {
     /** The share of the images that get pasted crowds, for each object of an average frame. */
     private static final double PASTED_PER_OBJECT = 0.1;
 
+    /** The share of the images that are rotated. More of them would cost accuracy on upright objects. */
+    private static final double ROTATED_SHARE = 1.0 / 3;
+
+    private static final double MOST_DEGREES = 30;
+
     private static final int SIZE_SAMPLES = 256;
     private static final int SMALL_DATASET = 2000;
 
@@ -91,6 +96,12 @@ public final class DatasetClips implements ClipSource {
     private final boolean trustsAnnotation;
 
     private final boolean pseudoLabelled;
+
+    /**
+     * The default model fits checked labels without dropout, and would overfit the few poses that they show. Images that must not be mirrored keep their
+     * orientation.
+     */
+    private final boolean rotates;
 
     private final long seed;
     private final int clipFrames;
@@ -139,6 +150,7 @@ public final class DatasetClips implements ClipSource {
         augmentation = network.predictsBoxes() && config.loop().recipe() > 0 ? asCrowdedAs(samples, zoomed) : zoomed;
         trustsAnnotation = config.loop().recipe() > 0;
         pseudoLabelled = areMostlyUnchecked(samples);
+        rotates = network.predictsBoxes() && config.loop().recipe() > 0 && !pseudoLabelled && augmentation.flip() > 0;
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         height = network.height();
@@ -150,7 +162,8 @@ public final class DatasetClips implements ClipSource {
         }
         digest = StepKey.of("clips", VERSION)
                 .input(dataset.digest())
-                .input(clipFrames + " frames, seed " + seed + (trustsAnnotation ? ", annotation is complete" : ""))
+                .input(clipFrames + " frames, seed " + seed + (trustsAnnotation ? ", annotation is complete" : "")
+                        + (rotates ? ", rotated" : ""))
                 .config(network)
                 .config(augmentation)
                 .hex();
@@ -290,6 +303,9 @@ public final class DatasetClips implements ClipSource {
         }
         if (augmentation.colour() > 0) {
             canvas.recolour(random, augmentation.colour());
+        }
+        if (rotates && random.uniform() < ROTATED_SHARE) {
+            canvas.rotate(random.uniform(-MOST_DEGREES, MOST_DEGREES));
         }
         return canvas.clip(host.complete()
                 || (trustsAnnotation && host.video().annotated())

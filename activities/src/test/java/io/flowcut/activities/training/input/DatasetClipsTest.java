@@ -18,6 +18,7 @@ import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.workflows.config.AugmentationConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -408,15 +410,37 @@ class DatasetClipsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, 1, 0.5, true", "0.8, 1, 0.5, false", "1, 0, 0.5, false", "1, 1, 0, false"})
+    void theCurrentRecipeRotatesCheckedLabelsThatMayBeMirrored(String score, int recipe, double flip, boolean rotated)
+            throws IOException {
+        scoreAllObjects(score);
+        TrainingConfig usual = TrainingConfig.DEFAULT;
+        TrainingConfig config = new TrainingConfig(
+                usual.network(),
+                Settings.with(usual.loop(), Map.of("recipe", recipe)),
+                new AugmentationConfig(flip, 1, 1, 0, 0),
+                usual.rounds());
+
+        try (DatasetClips clips = DatasetClips.open(boxes.uri(), config, storage, Runtimes.OBJECTNESS)) {
+            assertThat(IntStream.range(0, 12).mapToObj(clips::clip).anyMatch(DatasetClipsTest::borders))
+                    .isEqualTo(rotated);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"0.8, true", "1, false"})
     void objectsArePseudoLabelsUnlessTheirScoreSaysThatAPersonCheckedThem(String score, boolean pseudo)
             throws IOException {
-        Path file = folder.resolve("dataset/train.json");
-        Files.writeString(file, Files.readString(file).replaceAll("\"score\":[0-9.]+", "\"score\":" + score));
+        scoreAllObjects(score);
 
         try (DatasetClips clips =
                 DatasetClips.open(boxes.uri(), TrainingConfig.DEFAULT, storage, Runtimes.OBJECTNESS)) {
             assertThat(clips.isPseudoLabelled()).isEqualTo(pseudo);
         }
+    }
+
+    private void scoreAllObjects(String score) throws IOException {
+        Path file = folder.resolve("dataset/train.json");
+        Files.writeString(file, Files.readString(file).replaceAll("\"score\":[0-9.]+", "\"score\":" + score));
     }
 }
