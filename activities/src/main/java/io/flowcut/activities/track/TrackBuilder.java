@@ -42,9 +42,6 @@ import java.util.stream.Stream;
  * then settles: its masks go to a {@link MaskSpill}, and a tracklet that has ended becomes a track. Time and memory for a frame stay the same.
  */
 public final class TrackBuilder {
-    /** The score that a track needs in one key frame. Weaker objects continue tracks, in both directions of time (after ByteTrack). */
-    private static final double CONFIDENT = 0.5;
-
     /** The factor of the score of a mask that was divided among individuals. */
     private static final double MERGED = 0.7;
 
@@ -225,9 +222,9 @@ public final class TrackBuilder {
 
     private boolean isConfident(Tracklet tracklet) {
         return switch (rules.input()) {
-            case KEY_FRAMES, SMALL_OBJECTS -> tracklet.bestMaskScore() >= CONFIDENT;
+            case KEY_FRAMES, SMALL_OBJECTS -> tracklet.bestMaskScore() >= rules.confident();
             // Over all frames, most false objects would be confident once.
-            case INDIVIDUALS, PROPAGATED -> tracklet.meanMaskScore() >= CONFIDENT;
+            case INDIVIDUALS, PROPAGATED -> tracklet.meanMaskScore() >= rules.confident();
             case EVERY_FRAME, PROMPTS, BLOBS -> true;
         };
     }

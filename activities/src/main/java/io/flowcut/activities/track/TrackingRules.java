@@ -1,6 +1,7 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.config.PredictionConfig;
 
 /**
  * How the objects of a proposer are tracked.
@@ -8,8 +9,9 @@ import io.flowcut.workflows.config.MatchingConfig;
  * @param scorePower the power of the mean score of a track's masks that comes closest to their IoU
  * @param parts what it means when an object comes apart
  * @param count the individuals that the user has counted, in each region; 0 if that is not known
+ * @param confident the score that a network's masks need to make a track. Weaker ones continue tracks, in both directions of time (after ByteTrack)
  */
-public record TrackingRules(Input input, int scorePower, Parts parts, int count) {
+public record TrackingRules(Input input, int scorePower, Parts parts, int count, double confident) {
     public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
     public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
     public static final TrackingRules PROPAGATED = of(Input.PROPAGATED);
@@ -17,6 +19,8 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
     public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
     public static final TrackingRules BLOBS = of(Input.BLOBS).dividing();
     public static final TrackingRules PROMPTS = of(Input.PROMPTS);
+
+    private static final double CONFIDENT = 0.5;
 
     /** The usual frames from one key frame to the next. */
     private static final int KEY_FRAME_STEP = 3;
@@ -50,23 +54,29 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count)
     }
 
     private static TrackingRules of(Input input) {
-        return new TrackingRules(input, 1, Parts.SEPARATE, 0);
+        return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT);
     }
 
     public TrackingRules joiningParts() {
-        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count);
+        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count, confident);
     }
 
     public TrackingRules dividing() {
-        return new TrackingRules(input, scorePower, Parts.DIVIDED, count);
+        return new TrackingRules(input, scorePower, Parts.DIVIDED, count, confident);
     }
 
     public TrackingRules withScorePower(int power) {
-        return new TrackingRules(input, power, parts, count);
+        return new TrackingRules(input, power, parts, count, confident);
     }
 
     public TrackingRules counting(int individuals) {
-        return new TrackingRules(input, scorePower, parts, individuals);
+        return new TrackingRules(input, scorePower, parts, individuals, confident);
+    }
+
+    /** A user who lowers the threshold of a model's masks wants more objects, so that of its tracks falls in proportion. */
+    public TrackingRules withMinScore(double minScore) {
+        double share = Math.min(1, minScore / PredictionConfig.DEFAULT.minScore());
+        return new TrackingRules(input, scorePower, parts, count, share * CONFIDENT);
     }
 
     boolean joinsParts() {

@@ -223,6 +223,16 @@ class KeyFrameTrackingTest {
     }
 
     @Test
+    void aLowerThresholdOfAModelGivesAWeakObjectItsTrack() {
+        IntFunction<List<FrameObject>> found = t -> List.of(person(Scene.box(10, 20), 0.45, RED));
+
+        assertThat(track(TrackingRules.PROPAGATED.withMinScore(0.3), 49, 0, found))
+                .isEmpty();
+        assertThat(track(TrackingRules.PROPAGATED.withMinScore(0.25), 49, 0, found))
+                .hasSize(1);
+    }
+
+    @Test
     void whereAModelSeesEveryFrameOneConfidentMaskMakesNoTrack() {
         IntFunction<List<FrameObject>> found = t -> List.of(
                 person(Scene.box(10, 20), t == 8 ? 0.7 : 0.4, RED),

@@ -111,7 +111,7 @@ public final class ModelProposer implements Proposer {
             return TrackingRules.INDIVIDUALS.dividing().counting(count);
         }
         if (summary.staged()) {
-            return TrackingRules.PROPAGATED.counting(count);
+            return TrackingRules.PROPAGATED.withMinScore(config.minScore()).counting(count);
         }
         return (inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME).counting(count);
     }
