@@ -146,7 +146,7 @@ final class BoxRefinement implements FurtherFrames.Subject {
 
     /** Follows an object beyond its track, for as long as SAM is sure and no other track has it. */
     private void extend(Refining owner, End end) {
-        ObjectFollower follower = new ObjectFollower(segmenter, crops, end.mask());
+        ObjectFollower follower = ObjectFollower.ofFound(segmenter, crops, end.mask());
         for (int frame : end.beyond()) {
             if (segmenter.isSpent() || owner.at(frame).isPresent()) {
                 return;

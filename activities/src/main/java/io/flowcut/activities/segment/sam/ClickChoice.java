@@ -46,7 +46,7 @@ final class ClickChoice {
 
     /** Follows the object of a mask that was chosen here. */
     ObjectFollower follower(SamMask seed) {
-        return new ObjectFollower(segmenter, crops, seed);
+        return ObjectFollower.ofChosen(segmenter, crops, seed);
     }
 
     Crops crops() {

@@ -4,6 +4,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +19,7 @@ final class ObjectFollower {
     private final Segmenter segmenter;
     private final Crops crops;
     private final SamMask seed;
+    private final Predicate<SamMask> isRemembered;
     private SamMask recent;
     private int missed;
 
@@ -25,11 +27,28 @@ final class ObjectFollower {
     private List<SamMask> memory = List.of();
 
     /** @param seed says which object is meant */
-    ObjectFollower(Segmenter segmenter, Crops crops, SamMask seed) {
+    private ObjectFollower(Segmenter segmenter, Crops crops, SamMask seed, Predicate<SamMask> isRemembered) {
         this.segmenter = segmenter;
         this.crops = crops;
         this.seed = seed;
+        this.isRemembered = isRemembered;
         recent = seed;
+    }
+
+    /**
+     * Follows an object that FlowCut has found. A doubtful or occluded mask says where to look next, but does not enter the memory, from where it would lead
+     * SAM to the occluder (Jiang and others, 2025, SAM2MOT).
+     */
+    static ObjectFollower ofFound(Segmenter segmenter, Crops crops, SamMask seed) {
+        return new ObjectFollower(segmenter, crops, seed, SamMask::isReliable);
+    }
+
+    /**
+     * Follows an object that a person has chosen, and remembers all its masks. SAM may never be sure of such an object, as of a rope, and an outdated memory
+     * would lead it to a neighbour.
+     */
+    static ObjectFollower ofChosen(Segmenter segmenter, Crops crops, SamMask seed) {
+        return new ObjectFollower(segmenter, crops, seed, SamMask::isSeen);
     }
 
     /**
@@ -39,7 +58,7 @@ final class ObjectFollower {
      * @param missedSince frames in which it was looked for since
      */
     ObjectFollower from(SamMask last, int missedSince) {
-        ObjectFollower follower = new ObjectFollower(segmenter, crops, seed);
+        ObjectFollower follower = new ObjectFollower(segmenter, crops, seed, isRemembered);
         follower.recent = last;
         follower.memory = List.of(last);
         follower.missed = missedSince;
@@ -86,16 +105,11 @@ final class ObjectFollower {
         return crops.mask(crop, segmenter.follow(crop, seed, near));
     }
 
-    /**
-     * A doubtful or occluded mask says where to look next, but does not enter the memory, from where it would lead SAM to the occluder (Jiang and others,
-     * 2025, SAM2MOT).
-     *
-     * @param found empty where it was not seen
-     */
+    /** @param found empty where it was not seen */
     void take(Optional<SamMask> found) {
         missed = found.isPresent() ? 0 : missed + 1;
         recent = found.orElse(recent);
-        found.filter(SamMask::isReliable)
+        found.filter(isRemembered)
                 .ifPresent(mask -> memory = Stream.concat(Stream.of(mask), memory.stream())
                         .limit(segmenter.quality().memories())
                         .toList());

@@ -112,7 +112,7 @@ final class ShotTracker {
     }
 
     private ObjectFollower follower(TrackedObject object) {
-        return new ObjectFollower(segmenter, crops, object.seed());
+        return ObjectFollower.ofFound(segmenter, crops, object.seed());
     }
 
     private void follow(TrackedObject object, Set<Integer> frames) {

@@ -107,7 +107,7 @@ class ClicksTest {
     private List<Integer> visited(int from, FrameRange range, IntPredicate seen) {
         SamMask seed = drawn(from, HORSE);
         Propagation propagation =
-                new Propagation(new ObjectFollower(new Answers(List.of(), seen), crops, seed), seed, range);
+                new Propagation(ObjectFollower.ofChosen(new Answers(List.of(), seen), crops, seed), seed, range);
         assertThat(propagation.remaining()).isEqualTo(range.size());
         List<Integer> frames = new ArrayList<>();
         while (propagation.remaining() > 0) {

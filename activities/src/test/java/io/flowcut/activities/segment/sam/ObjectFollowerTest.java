@@ -36,22 +36,35 @@ class ObjectFollowerTest {
         }
     }
 
-    private static Map<Integer, List<Integer>> memories(SamQuality quality) {
+    private interface Start {
+        ObjectFollower of(Segmenter segmenter, Crops crops, SamMask seed);
+    }
+
+    private static Map<Integer, List<Integer>> memories(Start start, SamQuality quality) {
         NativeLibraries.load();
         Unsure sam = new Unsure(quality, new HashMap<>());
-        ObjectFollower follower = new ObjectFollower(
-                sam, new Crops(Rectangles.SIDE, Rectangles.SIDE, quality), Rectangles.drawn(0, OBJECT));
+        ObjectFollower follower =
+                start.of(sam, new Crops(Rectangles.SIDE, Rectangles.SIDE, quality), Rectangles.drawn(0, OBJECT));
         IntStream.range(1, 25).forEach(frame -> follower.next(frame, Optional.empty()));
         return sam.remembered();
     }
 
     @Test
     void aDoubtfulMaskDoesNotEnterTheMemory() {
-        assertThat(memories(SamQuality.FAST)).containsEntry(6, List.of(4)).containsEntry(7, List.of(6));
+        assertThat(memories(ObjectFollower::ofFound, SamQuality.FAST))
+                .containsEntry(6, List.of(4))
+                .containsEntry(7, List.of(6));
+    }
+
+    @Test
+    void theMemoryOfAnObjectThatAPersonChoseStaysCurrentWhereSamIsUnsure() {
+        assertThat(memories(ObjectFollower::ofChosen, SamQuality.FAST)).containsEntry(6, List.of(5));
     }
 
     @Test
     void fullQualityRemembersAllThatSamCan() {
-        assertThat(memories(SamQuality.FULL).get(24)).startsWith(23, 22, 21, 19).hasSize(Sam.MOST_RECENT);
+        assertThat(memories(ObjectFollower::ofFound, SamQuality.FULL).get(24))
+                .startsWith(23, 22, 21, 19)
+                .hasSize(Sam.MOST_RECENT);
     }
 }
