@@ -88,8 +88,9 @@ final class TrainCommand extends BaseCommand {
 
     @Override
     void execute() {
-        FlowCutConfig given = config.load(
-                environment(), preset.settings(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
+        List<String> ofOptions = rounds == null ? List.of() : List.of("rounds.count=" + rounds);
+        FlowCutConfig given = config.load(environment(), preset.settings(), ofOptions);
+        FlowCutConfig released = config.load(environment(), preset.settingsOfFirstRecipe(), ofOptions);
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());
         FlowCutConfig settings =
@@ -98,7 +99,11 @@ final class TrainCommand extends BaseCommand {
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
         RegisteredModels.checkName("--register", model);
-        Job.Kind<TrainingResult> job = Submissions.training(data, name == null ? folderName : name, model);
+        Job.Kind<TrainingResult> job = Submissions.training(
+                data,
+                name == null ? folderName : name,
+                model,
+                released.training().loop());
         tracking().artifactTrouble().ifPresent(this::note);
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)

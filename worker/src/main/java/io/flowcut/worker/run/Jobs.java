@@ -185,6 +185,10 @@ public final class Jobs {
         return find(id, "");
     }
 
+    Optional<WorkflowExecutionDescription> running(String id) {
+        return find(id).filter(run -> run.getCloseTime() == null);
+    }
+
     /** @param run empty for the latest */
     Optional<WorkflowExecutionDescription> find(String id, String run) {
         WorkflowExecution execution =

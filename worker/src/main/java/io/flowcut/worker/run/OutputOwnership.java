@@ -231,9 +231,7 @@ final class OutputOwnership implements AutoCloseable {
     }
 
     private Optional<WorkflowExecutionDescription> running(String job) {
-        return owner.service().isEmpty()
-                ? Optional.empty()
-                : new Jobs(client).find(job).filter(run -> run.getCloseTime() == null);
+        return owner.service().isEmpty() ? Optional.empty() : new Jobs(client).running(job);
     }
 
     private synchronized Claim hold() {

@@ -20,6 +20,8 @@ import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
@@ -118,14 +120,20 @@ public final class Submissions {
      * Trains a model on an assembled dataset.
      *
      * @param model name in MLflow's registry that the model becomes a version of; empty: it is not registered
+     * @param releasedLoop what the same command meant in release 0.5.0. If that job is still running, it is joined, since a second one would share its output
      */
-    public static Job.Kind<TrainingResult> training(String dataset, String name, Optional<String> model) {
+    public static Job.Kind<TrainingResult> training(
+            String dataset, String name, Optional<String> model, TrainingLoopConfig releasedLoop) {
         return job -> {
             String missing = "no dataset.json there; expected what flowcut dataset assemble wrote";
             String uri = uri(dataset, folder -> Files.isRegularFile(folder.resolve("dataset.json")), missing);
             boolean attributes = job.preparation().attributes();
-            TrainingRequest request = new TrainingRequest(
-                    name, uri, job.output().uri(), job.config().training(), model, attributes, Optional.empty());
+            Function<TrainingConfig, TrainingRequest> requestOf = config ->
+                    new TrainingRequest(name, uri, job.output().uri(), config, model, attributes, Optional.empty());
+            TrainingConfig usual = job.config().training();
+            TrainingRequest released = requestOf.apply(Settings.with(usual, Map.of("loop", releasedLoop)));
+            TrainingRequest request =
+                    isRunning(job, WorkflowIds.training(released)) ? released : requestOf.apply(usual);
             String id = WorkflowIds.training(request);
             WorkflowOptions shown =
                     shown(id, "Train the model", name, output(job.output().uri()), Map.of("training", name));
@@ -138,6 +146,11 @@ public final class Submissions {
             return new Job.Submission<>(
                     JobKind.TRAINING, given, request, shown, /* overwritten= */ false, JobResult::trained);
         };
+    }
+
+    private static boolean isRunning(Job.Opened job, String id) {
+        return job.service().durable()
+                && new Jobs(job.service().client()).running(id).isPresent();
     }
 
     /** Labels videos, trains a model on the labels, and labels the videos again with it. */

@@ -208,10 +208,10 @@ class TrainingOnServiceTest {
                 released.kill();
             }
 
-            train.addAll(List.of("--set", "training.recipe=0"));
             Cluster.Run resumed = cluster.run(train.toArray(String[]::new));
 
             assertThat(resumed.exitCode()).as(resumed.err()).isZero();
+            assertThat(resumed.err()).contains("goes on with job " + id);
             assertThat(cluster.run("status", id).out()).contains("state    done");
             assertThat(cluster.out().resolve(WEIGHTS))
                     .hasSameBinaryContentAs(folder.resolve("plain").resolve(WEIGHTS));
