@@ -69,11 +69,19 @@ final class ConfigOptions {
 
         /** Loads the configuration; what is logged from now on has the format that it names. */
         FlowCutConfig load(Map<String, String> environment, Map<String, Object> preset, List<String> more) {
-            List<String> all = new ArrayList<>(assignments);
-            all.addAll(more);
-            FlowCutConfig config = new ConfigLoader(environment).load(preset, file, all);
+            return load(read(environment, more), preset);
+        }
+
+        FlowCutConfig load(ConfigLoader.Given given, Map<String, Object> preset) {
+            FlowCutConfig config = given.on(preset);
             Logging.format(config.log());
             return config;
+        }
+
+        ConfigLoader.Given read(Map<String, String> environment, List<String> more) {
+            List<String> all = new ArrayList<>(assignments);
+            all.addAll(more);
+            return new ConfigLoader(environment).read(file, all);
         }
     }
 }

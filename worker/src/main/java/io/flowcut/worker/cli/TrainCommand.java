@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.Preset;
 import io.flowcut.worker.experiments.RegisteredModels;
@@ -88,9 +89,10 @@ final class TrainCommand extends BaseCommand {
 
     @Override
     void execute() {
-        List<String> ofOptions = rounds == null ? List.of() : List.of("rounds.count=" + rounds);
-        FlowCutConfig given = config.load(environment(), preset.settings(), ofOptions);
-        FlowCutConfig released = config.load(environment(), preset.settingsOfFirstRecipe(), ofOptions);
+        ConfigLoader.Given ofUser =
+                config.read(environment(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
+        FlowCutConfig given = config.load(ofUser, preset.settings());
+        FlowCutConfig released = ofUser.on(preset.settingsOfFirstRecipe());
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());
         FlowCutConfig settings =

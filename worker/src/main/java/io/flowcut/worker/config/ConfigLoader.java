@@ -61,7 +61,22 @@ public final class ConfigLoader {
 
     /** @param base settings by key that take the place of the defaults, such as those of a {@link Preset} */
     public FlowCutConfig load(Map<String, Object> base, Optional<Path> file, List<String> assignments) {
-        Map<String, Object> given = new LinkedHashMap<>(base);
+        return read(file, assignments).on(base);
+    }
+
+    /** What the user has set, by key. */
+    public record Given(Map<String, Object> settings) {
+        /** @param base settings by key that take the place of the defaults */
+        public FlowCutConfig on(Map<String, Object> base) {
+            Map<String, Object> all = new LinkedHashMap<>(base);
+            all.putAll(settings);
+            return build(all);
+        }
+    }
+
+    /** The file may be a pipe, so a command reads it only once. */
+    public Given read(Optional<Path> file, List<String> assignments) {
+        Map<String, Object> given = new LinkedHashMap<>();
         file.ifPresent(path -> given.putAll(flatten(path.toString(), "", readFile(path))));
         given.putAll(readEnvironment());
         for (String assignment : assignments) {
@@ -73,7 +88,7 @@ public final class ConfigLoader {
             ConfigKey key = require(assignment.substring(0, equals).trim(), "--set");
             given.put(key.key(), key.parse(assignment.substring(equals + 1)));
         }
-        return build(given);
+        return new Given(given);
     }
 
     /**
