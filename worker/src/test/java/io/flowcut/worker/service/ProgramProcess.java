@@ -39,9 +39,9 @@ public final class ProgramProcess implements AutoCloseable {
 
     /** The releases that {@code .ci/run} builds, each with the variable that names its launcher. */
     public enum Release {
-        /** a24d72ef. */
+        /** ae235be9. */
         LAST("FLOWCUT_RELEASE"),
-        /** feac3180, the last one whose PlanVersion is not today's. */
+        /** a24d72ef, the last one whose PlanVersion is not today's. */
         EARLIER_PLAN("FLOWCUT_EARLIER_PLAN_RELEASE"),
         /** 913ce73d, the oldest one whose workers can share a job with today's. */
         OLDEST("FLOWCUT_OLDEST_RELEASE");

@@ -185,7 +185,7 @@ class TrainingOnServiceTest {
         String data = folder.resolve("data").toString();
         List<String> plain = with(List.of(
                 "train", "--data", data, "--out", folder.resolve("plain").toString()));
-        try (ProgramProcess alone = ProgramProcess.released(Release.LAST, folder, "alone", Map.of(), plain)) {
+        try (ProgramProcess alone = ProgramProcess.released(Release.EARLIER_PLAN, folder, "alone", Map.of(), plain)) {
             assertThat(alone.waitFor(300)).as(alone::err).isZero();
         }
         try (RealTemporal server = RealTemporal.start(folder);
@@ -193,7 +193,7 @@ class TrainingOnServiceTest {
             List<String> train =
                     with(List.of("train", "--data", data, "--out", cluster.out().toString()));
             String id;
-            try (ProgramProcess released = cluster.beginByRelease(Release.LAST, train)) {
+            try (ProgramProcess released = cluster.beginByRelease(Release.EARLIER_PLAN, train)) {
                 while (server.client().listExecutions("").findAny().isEmpty()) {
                     assertThat(released.alive()).as(released::err).isTrue();
                     TimeUnit.MILLISECONDS.sleep(200);
