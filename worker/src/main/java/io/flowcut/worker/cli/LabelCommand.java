@@ -79,10 +79,12 @@ class LabelCommand extends BaseCommand {
 
     @Override
     public final Integer call() {
-        LabelJob job = new LabelJob(videos.inputs, videos.name.orElseGet(() -> new JobOutput(Location.of(out)).name()));
+        String name = videos.name.orElseGet(() -> new JobOutput(Location.of(out)).name());
         List<String> assignments = videos.settings();
         assignments.addAll(settings());
-        FlowCutConfig loaded = loadWithModel(config, assignments, storage -> Job.store(storage, out));
+        FlowCutConfig given = config.load(environment(), assignments);
+        FlowCutConfig loaded = withModel(given, storage -> Job.store(storage, out));
+        LabelJob job = new LabelJob(videos.inputs, name, /* replace= */ true, given.pipeline());
         if (learns(loaded)) {
             require(
                     !preview,

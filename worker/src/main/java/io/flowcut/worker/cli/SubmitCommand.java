@@ -65,12 +65,13 @@ final class SubmitCommand extends BaseCommand {
     @Override
     void execute() {
         Submitter submitter = new Submitter(this, temporal, order.order(this), json.wanted);
-        FlowCutConfig loaded = loadWithModel(config, videos.settings(), StorageConfig::shared);
+        FlowCutConfig given = config.load(environment(), videos.settings());
+        FlowCutConfig loaded = withModel(given, StorageConfig::shared);
         JobOutput output = JobOutput.of(out);
         String name = videos.name.orElseGet(output::name);
         Job.Kind<?> job = learns(loaded)
                 ? new LearningJob(videos.inputs, name, out, replace)
-                : new LabelJob(videos.inputs, name, JobOutput.OtherLabels.of(replace), /* tracked= */ true);
+                : new LabelJob(videos.inputs, name, replace, given.pipeline());
         submitter.submit(job, loaded, out, again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP);
         videos.keepArena(output.place(), loaded.storage(), this::note);
         if (!learns(loaded) && VideoOptions.suggestCompleteLabels(loaded.pipeline())) {

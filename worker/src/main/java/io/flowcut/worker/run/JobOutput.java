@@ -12,6 +12,8 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -19,17 +21,6 @@ import java.util.stream.Stream;
  * replaces its labels only on request. {@link OutputOwnership} keeps two jobs from writing at once.
  */
 public record JobOutput(Location place) {
-    /** What a job does about the labels of another run in its folder. */
-    public enum OtherLabels {
-        REFUSE,
-        REPLACE;
-
-        /** As {@code --replace} or a request says. */
-        public static OtherLabels of(boolean replace) {
-            return replace ? REPLACE : REFUSE;
-        }
-    }
-
     /** The folder that a path or URI names. */
     public static JobOutput of(String out) {
         try {
@@ -52,7 +43,7 @@ public record JobOutput(Location place) {
 
     /** Whether a job's workers wrote to this folder, wherever it lay then. */
     boolean isOf(FileSystem files, String job) {
-        return job.equals(owner(files));
+        return owners(files).contains(job);
     }
 
     public boolean hasLabels(FileSystem files) {
@@ -69,12 +60,13 @@ public record JobOutput(Location place) {
     }
 
     /**
-     * Looks whether a job may write to the folder.
+     * Looks whether a labelling may write to the folder without being told to replace what is there.
      *
-     * @throws FlowCutException of type Config when it holds labels of another run
+     * @param same the requests whose ids name it
+     * @throws FlowCutException of type Config when the folder holds labels of another run
      */
-    void check(Storage storage, DatasetRequest request, OtherLabels others) {
-        if (others == OtherLabels.REFUSE && hasLabels(storage.files()) && !isOwner(storage, request)) {
+    void requireOwn(Storage storage, List<DatasetRequest> same) {
+        if (hasLabels(storage.files()) && !isOwner(storage, same)) {
             throw FlowCutException.config(place
                     + ": holds the labels of another run; name another folder, or give --replace (in a request,"
                     + " \"replace\": true)");
@@ -82,14 +74,18 @@ public record JobOutput(Location place) {
     }
 
     /** The owner may have the id that the job had before a default changed, or before its folder was moved. */
-    private boolean isOwner(Storage storage, DatasetRequest request) {
-        String owner = owner(storage.files());
-        return Stream.of(request.config(), request.config().withEarlierDefaults())
-                .map(config -> request.of(request.manifest(), request.videos(), config))
-                .anyMatch(one -> owner.equals(WorkflowIds.dataset(one))
-                        || RunManifest.all(storage.artifacts()).stream()
-                                .anyMatch(run -> owner.equals(WorkflowIds.dataset(
-                                        one.to(run.name(), of(run.output()).uri())))));
+    private boolean isOwner(Storage storage, List<DatasetRequest> same) {
+        List<String> owners = owners(storage.files());
+        Predicate<DatasetRequest> owns = request -> owners.contains(WorkflowIds.dataset(request));
+        List<DatasetRequest> variants = same.stream()
+                .flatMap(one -> Stream.of(
+                        one, one.of(one.manifest(), one.videos(), one.config().withEarlierDefaults())))
+                .toList();
+        return variants.stream().anyMatch(owns)
+                || RunManifest.all(storage.artifacts()).stream()
+                        .flatMap(run -> variants.stream()
+                                .map(one -> one.to(run.name(), of(run.output()).uri())))
+                        .anyMatch(owns);
     }
 
     /** Refuses a training into this folder that would write over the default model which it starts from, and so could not be resumed or repeated. */
@@ -105,12 +101,31 @@ public record JobOutput(Location place) {
     }
 
     /** From now on the folder is that of a job. */
-    void mark(FileSystem files, String job) {
-        files.write(place.resolve(OutputNames.JOB), out -> out.write((job + "\n").getBytes(StandardCharsets.UTF_8)));
+    void mark(FileSystem files, String job, List<String> aliases) {
+        writeLines(
+                files,
+                OutputNames.JOB_ALIASES,
+                Stream.concat(Stream.of(job), aliases.stream()).toList());
+        writeLines(files, OutputNames.JOB, List.of(job));
     }
 
     String owner(FileSystem files) {
-        return new String(files.read(place.resolve(OutputNames.JOB)).orElse(new byte[0]), StandardCharsets.UTF_8)
-                .strip();
+        return read(files, OutputNames.JOB).strip();
+    }
+
+    /** Workers of earlier releases change the owner, and leave the aliases of the one before. */
+    private List<String> owners(FileSystem files) {
+        String owner = owner(files);
+        List<String> all = read(files, OutputNames.JOB_ALIASES).lines().toList();
+        return all.indexOf(owner) == 0 ? all : List.of(owner);
+    }
+
+    private void writeLines(FileSystem files, String name, List<String> lines) {
+        byte[] content = (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
+        files.write(place.resolve(name), out -> out.write(content));
+    }
+
+    private String read(FileSystem files, String name) {
+        return new String(files.read(place.resolve(name)).orElse(new byte[0]), StandardCharsets.UTF_8);
     }
 }

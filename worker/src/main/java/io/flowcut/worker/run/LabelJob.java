@@ -1,31 +1,49 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.LabelRequest;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.temporal.client.WorkflowOptions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Labels videos, by the method or by a trained model.
+ * Labels videos for a command, by the method or by a trained model. The command opens the request itself, so that a wrong input is refused at once.
  *
  * @param inputs folders of frames, video files, folders of such, or manifests, on disks or in S3
+ * @param replace whether the labels of another run may be written over
  * @param tracked whether MLflow is told of it
+ * @param given the settings as the user gave them, where the command has looked up a model of the registry since
  */
-public record LabelJob(List<String> inputs, String name, JobOutput.OtherLabels others, boolean tracked)
+public record LabelJob(
+        List<String> inputs, String name, boolean replace, boolean tracked, Optional<PipelineConfig> given)
         implements Job.Kind<LabelJob.Labelled> {
+    private static final int MOST_NAMED = 500;
+
     public LabelJob {
         inputs = List.copyOf(inputs);
     }
 
     /** One that replaces any earlier labels. */
     public LabelJob(List<String> inputs, String name) {
-        this(inputs, name, JobOutput.OtherLabels.REPLACE, /* tracked= */ true);
+        this(inputs, name, /* replace= */ true, /* tracked= */ true, Optional.empty());
+    }
+
+    public LabelJob(List<String> inputs, String name, boolean replace, PipelineConfig given) {
+        this(inputs, name, replace, /* tracked= */ true, Optional.of(given));
     }
 
     public LabelJob untracked() {
-        return new LabelJob(inputs, name, others, /* tracked= */ false);
+        return new LabelJob(inputs, name, replace, /* tracked= */ false, given);
     }
 
     /**
@@ -38,11 +56,52 @@ public record LabelJob(List<String> inputs, String name, JobOutput.OtherLabels o
 
     @Override
     public Job.Submission<Labelled> submission(Job.Opened job) {
-        DatasetRequest request = job.preparation()
-                .request(this, job.checkedPipeline(), job.output().uri(), found -> {
-                    job.start().claim(WorkflowIds.dataset(found), JobKind.LABELLING);
-                    job.output().check(job.storage(), found, others);
-                });
-        return Submissions.labelling(job, this, request, result -> result.labelled(Optional.empty()));
+        PipelineConfig resolved = job.checkedPipeline();
+        PipelineConfig asRequested = ConfigLoader.ofRequest(
+                        settings(job, given.orElse(resolved)), PipelineConfig.DEFAULT)
+                .pipeline();
+        OpenedLabels opened = labels(job)
+                .openForCommand(asRequested, resolved, id -> job.start().claim(id, JobKind.LABELLING));
+        return submission(job, opened, result -> result.labelled(Optional.empty()));
+    }
+
+    /** The labels that this job asks for. Their inputs are as the user typed them, since messages name them. */
+    RequestedLabels labels(Job.Opened job) {
+        return new RequestedLabels(request(job, inputs), "", job.preparation());
+    }
+
+    <T> Job.Submission<T> submission(Job.Opened job, OpenedLabels found, Function<JobResult, T> result) {
+        DatasetRequest request = found.request();
+        String id = WorkflowIds.dataset(request.to(name, found.output()));
+        List<String> aliases = Stream.concat(Stream.of(found.job()), found.aliases().stream())
+                .filter(alias -> !alias.equals(id))
+                .toList();
+        OpenedLabels opened =
+                new OpenedLabels(request, found.output(), id, job.started().toEpochMilli(), !tracked, aliases);
+        boolean overwritten = job.service().durable()
+                && replace
+                && !job.output().isOf(job.storage().files(), id);
+
+        // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
+        // for them.
+        List<String> places = inputs.size() > MOST_NAMED
+                ? List.of(request.manifest().uri())
+                : inputs.stream().map(Submissions::absolute).toList();
+        WorkflowOptions shown = Submissions.shown(
+                id,
+                "Label " + Markdown.count(request.videos(), "video") + " as",
+                name,
+                "Method: " + Markdown.longCode(request.config().labelledBy()),
+                Map.of("dataset", name, "videos", request.videos()));
+        return new Job.Submission<>(JobKind.LABELLING, request(job, places), opened, shown, overwritten, result);
+    }
+
+    private LabelRequest request(Job.Opened job, List<String> places) {
+        return new LabelRequest(
+                places, job.output().uri(), settings(job, job.config().pipeline()), Optional.of(name), replace);
+    }
+
+    private static Map<String, Object> settings(Job.Opened job, PipelineConfig pipeline) {
+        return Submissions.forAllWorkers(ConfigLoader.asRequest(pipeline), job.config());
     }
 }

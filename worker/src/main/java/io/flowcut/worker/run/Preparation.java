@@ -47,12 +47,13 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
      * @param output URI of the folder that the workers write to
      * @param check throws where the request may not write to the folder
      */
-    DatasetRequest request(LabelJob job, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
+    DatasetRequest request(
+            List<String> named, String name, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known = new StoredLabels(storage).videos(folder);
-        Inputs inputs = resolve(job.inputs(), config, known);
+        Inputs inputs = resolve(named, config, known);
         Found found = withPrompts(inputs, config);
-        DatasetRequest request = request(job.name(), found.videos(), inputs.unused(), config, output);
+        DatasetRequest request = request(name, found.videos(), inputs.unused(), config, output);
         check.accept(request);
         LayoutAdvice.of(found.videos(), config.dataset(), storage.files()).ifPresent(notes);
         known.write(storage.files(), folder);

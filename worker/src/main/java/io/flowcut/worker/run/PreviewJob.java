@@ -7,9 +7,9 @@ import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoSource;
@@ -86,9 +86,8 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
             job.notes().accept("the prompts on their frames: " + drawn);
         }
         Instant submitted = Instant.now();
-        DatasetRequest request = preparation.request(
-                whole.name(), chosen, inputs.unused(), config, job.output().uri());
-        return Submissions.labelling(job, whole.untracked(), request, result -> {
+        OpenedLabels opened = whole.labels(job).openFound(chosen, inputs.unused(), config);
+        return whole.untracked().submission(job, opened, result -> {
             LabelJob.Labelled sample = result.labelled(Optional.empty());
             double seconds = sample.summary().seconds()
                     - Duration.between(job.started(), submitted).toMillis() / 1e3;

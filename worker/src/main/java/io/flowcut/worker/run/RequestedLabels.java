@@ -3,13 +3,11 @@ package io.flowcut.worker.run;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.UnusedRows;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -21,13 +19,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Labels that a workflow was asked for by {@link LabelRequest}.
- * Each step opens what it needs. They grow in a staging folder, so that a run every night leaves the labels of the night
- * before as they were until its own are finished.
+ * Opens, publishes and discards the labels of a {@link LabelRequest}, whether a command or an application has asked for them. They grow in a staging folder, so
+ * that a run every night leaves the labels of the night before as they were until its own are finished.
  *
  * @param run names the staging folder of a stage; empty for a job of its own
  */
@@ -36,16 +33,38 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     public static final String STAGE = "self-training";
 
     /**
-     * Finds the videos, and looks whether the output folder is free.
+     * Finds the videos of an application's request, and looks whether the output folder is free. Its inputs may hold other videos every night.
      *
-     * @param pipeline as the request gives it; it tells whose the output folder is, wherever an alias of a model points
+     * @param given as the request gives it; it tells whose the output folder is, wherever an alias of a model points
      * @param resolved what the job runs with
      */
-    public OpenedLabels open(PipelineConfig pipeline, PipelineConfig resolved) {
-        JobOutput.OtherLabels others = JobOutput.OtherLabels.of(asked.replace());
-        Consumer<DatasetRequest> check =
-                found -> output().check(preparation.storage(), asGiven(pipeline, found), others);
-        return open(pipeline, (job, staging) -> preparation.request(job, resolved, staging, check));
+    public OpenedLabels open(PipelineConfig given, PipelineConfig resolved) {
+        return open(given, resolved, ids -> requireOwnOutput(ids.all()));
+    }
+
+    /**
+     * The same for a command. Its job is named by the videos that were found, so other videos in the same inputs are another job.
+     *
+     * @param claim is given the id of that job before anything is written to the output folder
+     */
+    OpenedLabels openForCommand(PipelineConfig given, PipelineConfig resolved, Consumer<String> claim) {
+        return open(given, resolved, ids -> {
+            claim.accept(WorkflowIds.dataset(ids.byVideos()));
+            requireOwnOutput(List.of(ids.byVideos()));
+        });
+    }
+
+    private OpenedLabels open(PipelineConfig given, PipelineConfig resolved, Consumer<LabellingIds> admit) {
+        return stage(
+                given,
+                () -> preparation.request(
+                        asked.inputs(), name(), resolved, output().uri(), found -> admit.accept(ids(given, found))));
+    }
+
+    private void requireOwnOutput(List<DatasetRequest> same) {
+        if (!asked.replace()) {
+            output().requireOwn(preparation.storage(), same);
+        }
     }
 
     /** Says what a model is to label: the videos of other labels, with their ids, ranges and regions, and without their prompts unless it has learned from these. */
@@ -70,30 +89,48 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     }
 
     OpenedLabels openFound(List<VideoSource> videos, UnusedRows unused, PipelineConfig pipeline) {
-        return open(pipeline, (job, staging) -> preparation.request(job.name(), videos, unused, pipeline, staging));
+        return stage(pipeline, () -> preparation.request(name(), videos, unused, pipeline, output().uri()));
     }
 
-    /** @param request is given the job and its staging folder */
-    private OpenedLabels open(PipelineConfig pipeline, BiFunction<LabelJob, String, DatasetRequest> request) {
+    /** @param find lists the videos, and gives the request that would write straight to the output folder */
+    private OpenedLabels stage(PipelineConfig given, Supplier<DatasetRequest> find) {
         long started = System.currentTimeMillis();
-        JobOutput output = output();
-        preparation.storage().check(output.place());
-        LabelJob job = new LabelJob(asked.inputs(), asked.name().orElseGet(output::name));
-        Location staging = run.isEmpty()
-                ? StagingFolder.in(output.place(), /* masksInPlace= */ false)
-                : output.place().resolve(OutputNames.STAGING).resolve(run);
-        DatasetRequest found = request.apply(job, staging.uri());
-        return new OpenedLabels(found, output.uri(), WorkflowIds.dataset(asGiven(pipeline, found)), started);
+        preparation.storage().check(output().place());
+        DatasetRequest found = find.get();
+        List<String> ids = ids(given, found).all().stream()
+                .map(WorkflowIds::dataset)
+                .distinct()
+                .toList();
+        return new OpenedLabels(
+                found.to(found.name(), stagingFolder(found).uri()),
+                output().uri(),
+                ids.get(0),
+                started,
+                /* untracked= */ false,
+                ids.subList(1, ids.size()));
+    }
+
+    private Location stagingFolder(DatasetRequest request) {
+        Location place = output().place();
+        if (!run.isEmpty()) {
+            return place.resolve(OutputNames.STAGING).resolve(run);
+        }
+        boolean masksInPlace = place.path().isEmpty()
+                && !request.config().dataset().packed()
+                && !output().hasLabels(preparation.storage().files());
+        return StagingFolder.in(place, masksInPlace);
+    }
+
+    private LabellingIds ids(PipelineConfig given, DatasetRequest found) {
+        return new LabellingIds(asked.inputs(), given, found);
+    }
+
+    private String name() {
+        return asked.name().orElseGet(output()::name);
     }
 
     private JobOutput output() {
         return JobOutput.of(asked.output());
-    }
-
-    /** What tells a request from others: the inputs by their names, for a folder may hold more videos or examples every night. */
-    private DatasetRequest asGiven(PipelineConfig pipeline, DatasetRequest found) {
-        ArtifactRef inputs = new ArtifactRef("", "", Sha256.of(String.join("\n", asked.inputs())), 0);
-        return found.of(inputs, 0, pipeline).to(found.name(), output().uri());
     }
 
     /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */
@@ -104,7 +141,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         try (RunFolder folder = RunFolder.openForStep(opened.output(), config.storage());
                 RunFolder.Staging staging = folder.stage(storage, progress)) {
             staging.keep(Location.of(request.output()).name());
-            JobOutput.of(opened.output()).mark(storage.files(), opened.job());
+            JobOutput.of(opened.output()).mark(storage.files(), opened.job(), opened.aliases());
             staging.publish(labels.result());
             if (Location.of(request.output()).name().equals(STAGE)
                     && config.storage().uri().isBlank()

@@ -1,16 +1,13 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.Architectures;
-import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
-import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainRequest;
@@ -22,9 +19,7 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
-import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.TrainingResult;
 import io.temporal.client.WorkflowOptions;
@@ -39,44 +34,8 @@ import java.util.stream.Collectors;
 
 /** What the service is asked to do for each kind of job, and what Temporal's UI shows of it. */
 public final class Submissions {
-    private static final int MOST_NAMED = 500;
 
     private Submissions() {}
-
-    /** @param request the videos that this process has found, so that a wrong input is refused at once, and the job's id follows from them */
-    static <T> Job.Submission<T> labelling(
-            Job.Opened job, LabelJob asked, DatasetRequest request, Function<JobResult, T> result) {
-        String id = WorkflowIds.dataset(request);
-        JobOutput output = job.output();
-        FileSystem files = job.storage().files();
-        boolean replace = asked.others() == JobOutput.OtherLabels.REPLACE;
-        boolean overwritten = job.service().durable() && replace && !output.isOf(files, id);
-        if (job.service().durable()) {
-            output.mark(files, id);
-        }
-        boolean masksInPlace =
-                output.place().path().isEmpty() && !request.config().dataset().packed() && !output.hasLabels(files);
-        String staging = StagingFolder.in(output.place(), masksInPlace).uri();
-        OpenedLabels opened = new OpenedLabels(
-                request.to(request.name(), staging),
-                output.uri(),
-                id,
-                job.started().toEpochMilli(),
-                !asked.tracked());
-        // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
-        // for them.
-        List<String> inputs = asked.inputs().size() > MOST_NAMED
-                ? List.of(request.manifest().uri())
-                : asked.inputs().stream().map(Submissions::absolute).toList();
-        Map<String, Object> settings =
-                forAllWorkers(ConfigLoader.asRequest(job.config().pipeline()), job.config());
-        LabelRequest given = new LabelRequest(inputs, output.uri(), settings, Optional.of(request.name()), replace);
-        String action = "Label " + Markdown.count(request.videos(), "video") + " as";
-        String method = "Method: " + Markdown.longCode(request.config().labelledBy());
-        Map<String, Object> memo = Map.of("dataset", request.name(), "videos", request.videos());
-        WorkflowOptions shown = shown(id, action, request.name(), method, memo);
-        return new Job.Submission<>(JobKind.LABELLING, given, opened, shown, overwritten, result);
-    }
 
     /**
      * Puts a training dataset together.
@@ -191,7 +150,7 @@ public final class Submissions {
     }
 
     /** The settings of a request, which names places as every worker finds them. */
-    private static Map<String, Object> forAllWorkers(Map<String, Object> settings, FlowCutConfig config) {
+    static Map<String, Object> forAllWorkers(Map<String, Object> settings, FlowCutConfig config) {
         for (String key : List.of("footage.region", "footage.ignore")) {
             settings.computeIfPresent(
                     key,
@@ -226,8 +185,7 @@ public final class Submissions {
         return "Output: " + Markdown.longCode(uri);
     }
 
-    private static WorkflowOptions shown(
-            String id, String action, String name, String details, Map<String, Object> memo) {
+    static WorkflowOptions shown(String id, String action, String name, String details, Map<String, Object> memo) {
         return WorkflowOptions.newBuilder()
                 .setWorkflowId(id)
                 .setStaticSummary(action + " " + Markdown.code(name))

@@ -119,8 +119,9 @@ class LargeResultTest {
                 RunFolder run = RunFolder.open(out.toString(), config.storage());
                 RunFolder.Staging staging = run.stage(storage)) {
             Preparation preparation = new Preparation(storage, false, done -> {}, note -> {});
-            DatasetRequest request =
-                    measure("listing", () -> preparation.request(job, config.pipeline(), staging.uri(), any -> {}));
+            DatasetRequest request = measure(
+                    "listing",
+                    () -> preparation.request(job.inputs(), job.name(), config.pipeline(), staging.uri(), any -> {}));
             measure("the state of the inputs", () -> InputState.of(request, storage));
             ArtifactRef outcomes = measure("recording the outcomes", () -> outcomes(storage, request));
             DatasetResult result = measure("assembly", () -> assemble(storage, request, outcomes));

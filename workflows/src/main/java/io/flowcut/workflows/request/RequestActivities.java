@@ -22,6 +22,7 @@ public interface RequestActivities {
      * @param job id by which the output folder is known as that of this request, whatever videos it finds each time
      * @param startedMillis when it was opened, in milliseconds since 1970
      * @param untracked whether MLflow is not told of it, as of a preview
+     * @param aliases further ids of the same labelling, since commands and requests name it differently
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record OpenedLabels(
@@ -29,14 +30,19 @@ public interface RequestActivities {
             String output,
             String job,
             long startedMillis,
-            @Added boolean untracked) {
+            @Added boolean untracked,
+            @Added List<String> aliases) {
+        public OpenedLabels {
+            aliases = aliases == null ? List.of() : List.copyOf(aliases);
+        }
+
         public OpenedLabels(DatasetRequest request, String output, String job, long startedMillis) {
-            this(request, output, job, startedMillis, /* untracked= */ false);
+            this(request, output, job, startedMillis, /* untracked= */ false, List.of());
         }
 
         /** The same with other videos left to do. */
         OpenedLabels with(DatasetRequest rest) {
-            return new OpenedLabels(rest, output, job, startedMillis, untracked);
+            return new OpenedLabels(rest, output, job, startedMillis, untracked, aliases);
         }
     }
 

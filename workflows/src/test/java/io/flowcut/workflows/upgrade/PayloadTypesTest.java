@@ -60,6 +60,8 @@ public class PayloadTypesTest {
             "VideoInfo.keyFrames",
             // Only set on the embedded service, which has no other worker.
             "RequestActivities$OpenedLabels.untracked",
+            // Without it, the next labelling of the other kind is asked for --replace, as in that release.
+            "RequestActivities$OpenedLabels.aliases",
             // Only run.json has it.
             "DatasetRequest.promptsPath",
             "DatasetRequest.duplicateRows",

@@ -76,6 +76,9 @@ public final class OutputNames {
     /** The id of the last job that was to write its labels to the folder. */
     public static final String JOB = OWN + "/job";
 
+    /** That id, and then the other ids of the same labelling, one a line. */
+    public static final String JOB_ALIASES = OWN + "/job-aliases";
+
     /** What a review keeps between its starts: the keys of classes, and the objects that wait for propagation. */
     public static final String REVIEW = OWN + "/review";
 
