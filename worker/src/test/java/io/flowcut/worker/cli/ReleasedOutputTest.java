@@ -109,7 +109,7 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1", "efefd03e, 0.1", "a24d72ef, 0.1"})
+    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1", "efefd03e, 0.1", "a24d72ef, 0.1", "ae235be9, 0.1"})
     void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
         unpackRelease(release);
         var before = trainingObjects("dataset");
@@ -501,6 +501,19 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(exportedMasks("labels"))
                 .map(masks -> masks.findValues("counts").size())
                 .containsExactlyInAnyOrder(12, 30);
+        assertThat(checked(json("labels/annotations.json"))).isNotEmpty().isEqualTo(corrected);
+    }
+
+    @Test
+    void editsThatRecordTheirOriginsSurviveLabellingAgain() throws IOException {
+        unpackRelease("ae235be9");
+        List<String> corrected = checked(json("labels/annotations.json"));
+
+        succeed("label", path("clip.mp4"), "--out", path("labels"));
+
+        assertThat(exportedMasks("labels"))
+                .map(masks -> masks.findValues("counts").size())
+                .containsExactlyInAnyOrder(12, 30, 30);
         assertThat(checked(json("labels/annotations.json"))).isNotEmpty().isEqualTo(corrected);
     }
 

@@ -47,6 +47,7 @@ class ReplayTest {
         assertReplays("efefd03e/" + name, workflowId);
         assertReplays("feac3180/" + name, workflowId);
         assertReplays("a24d72ef/" + name, workflowId);
+        assertReplays("ae235be9/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -61,6 +62,7 @@ class ReplayTest {
         assertReplays(name, workflowId);
         assertReplays("feac3180/" + name, workflowId);
         assertReplays("a24d72ef/" + name, workflowId);
+        assertReplays("ae235be9/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -89,6 +91,7 @@ class ReplayTest {
     @Test
     void theHistoryOfTrackingReplays() throws IOException {
         assertReplays("track-job", "tracking");
+        assertReplays("ae235be9/track-job", "tracking");
     }
 
     private static void assertReplays(String name, String workflowId) throws IOException {
