@@ -4,11 +4,13 @@
     tools/benchmarks/large_jobs.py soak OUT [--frames 200000] [--clips 2000] [--size 160x120] [--every 120]
     tools/benchmarks/large_jobs.py workers OUT [--frames 20000] [--clips 0] [--size 640x480]
     tools/benchmarks/large_jobs.py s3 OUT [--frames 3000] [--clips 40] [--size 320x240] [--pairs 5]
+    tools/benchmarks/large_jobs.py append OUT [--clips 2000] [--size 160x120] [--pairs 5]
 
 soak     labels a recording and the clips in one job, on Temporal and S3: a tenth of them, all, and all again while a
          worker is killed every so many seconds, and once each during the assembly and publishing.
 workers  labels them on a shared disk, with one worker of one core and then with two.
 s3       labels the recording and the clips in one process each, on a disk and in S3 in turn.
+append   labels ten clips in S3 by themselves, and adds them to a collection of the clips, which are copies of one.
 
 Settings follow as KEY=VALUE, such as dataset.layout=files; the layout is packed otherwise. The exit code is 1 when
 labels differ that should be the same. It needs NumPy, OpenCV and the servers that cluster.py names. OUT must not be
@@ -23,6 +25,7 @@ import json
 import os
 import pathlib
 import random
+import shutil
 import statistics
 import sys
 import time
@@ -33,7 +36,13 @@ from long_video import film
 from measure import flowcut
 
 CLIP_FRAMES = 50
-SIZES = {"soak": (200_000, 2000, "160x120"), "workers": (20_000, 0, "640x480"), "s3": (3000, 40, "320x240")}
+ADDED_CLIPS = 10
+SIZES = {
+    "soak": (200_000, 2000, "160x120"),
+    "workers": (20_000, 0, "640x480"),
+    "s3": (3000, 40, "320x240"),
+    "append": (0, 2000, "160x120"),
+}
 LABEL_FILES = ("packed.json", "*.parquet/*", "annotations.json", "segments.json", "masks/*/*.png")
 
 # The job's own activities that a disturbed run loses once, however short they are.
@@ -198,8 +207,42 @@ def disk_and_s3(given: argparse.Namespace, out: pathlib.Path, settings: dict[str
     return same
 
 
+def append(given: argparse.Namespace, out: pathlib.Path, settings: dict[str, str]) -> bool:
+    s3 = DistantS3(out)
+    videos, collection = s3.bucket / "videos", s3.bucket / "collection"
+    width, height = map(int, given.size.split("x"))
+    # Copies share their stored steps, so the collection is made in minutes.
+    first = generate(videos, 0, 1, given.size) / "1-clip.mp4"
+    for clip in range(2, given.clips + 1):
+        shutil.copyfile(first, videos / f"{clip}-clip.mp4")
+
+    def run(inputs: pathlib.Path, output: pathlib.Path, *more: str) -> Run:
+        before, scratch = s3.requests(), f"--set=storage.scratch={out / f'scratch-{output.name}'}"
+        options = [f"--set={key}={value}" for key, value in settings.items()]
+        cost = flowcut("label", s3.uri(inputs), "--out", s3.uri(output), "--quiet", scratch, *options, *more)
+        return Run(*cost, requests=s3.requests() - before)
+
+    with s3.serve(given.delay):
+        print(f"the collection: {run(videos, collection)}", file=sys.stderr)
+        for pair in range(given.pairs):
+            day = videos / f"day-{pair}"
+            day.mkdir()
+            for clip in range(ADDED_CLIPS):
+                seed = 2 + pair * ADDED_CLIPS + clip
+                film(day / f"new-{seed}.mp4", CLIP_FRAMES, width, height, repeat=1, seed=seed)
+            alone = run(day, s3.bucket / f"alone-{pair}")
+            # In turn, the job is given the new clips, and the folder of all clips.
+            name, inputs = ("all given", videos) if pair % 2 else ("new given", day)
+            added = run(inputs, collection, "--append")
+            show({"alone": alone, name: added})
+            time_ratio, request_ratio = added.seconds / alone.seconds, added.requests / alone.requests
+            print(f"adding takes {time_ratio:.2f} times the time and {request_ratio:.2f} times the requests")
+    counts = json.loads((collection / "run.json").read_text())["counts"]
+    return bool(counts["videos"] == given.clips + given.pairs * ADDED_CLIPS)
+
+
 def main() -> None:
-    benchmarks = {"soak": soak, "workers": one_and_two_workers, "s3": disk_and_s3}
+    benchmarks = {"soak": soak, "workers": one_and_two_workers, "s3": disk_and_s3, "append": append}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("benchmark", choices=benchmarks)
     parser.add_argument("out", type=pathlib.Path)
@@ -209,7 +252,7 @@ def main() -> None:
     parser.add_argument("--size", help="of the frames")
     parser.add_argument("--workers", type=int, default=2, help="of the soak")
     parser.add_argument("--every", type=float, default=120, help="seconds from one kill to the next")
-    parser.add_argument("--pairs", type=int, default=5, help="of runs on a disk and in S3")
+    parser.add_argument("--pairs", type=int, default=5, help="of runs that are compared")
     parser.add_argument("--delay", type=float, default=25, help="milliseconds that each request to S3 waits")
     frames, clips, size = SIZES[parser.parse_intermixed_args().benchmark]
     parser.set_defaults(frames=frames, clips=clips, size=size)

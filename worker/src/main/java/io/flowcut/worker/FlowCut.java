@@ -8,11 +8,13 @@ import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 
 /** The program: runs one command line. */
@@ -46,8 +48,10 @@ public final class FlowCut {
             NativeLibraries.begin();
         }
         // The launcher looks, because Java's console tells whether the input is a terminal, not where errors go.
-        Terminal terminal =
-                new Terminal(writer(System.out), writer(System.err), Boolean.getBoolean("flowcut.terminal"));
+        boolean watched = Boolean.getBoolean("flowcut.terminal");
+        Optional<BufferedReader> keyboard = Optional.ofNullable(watched ? System.console() : null)
+                .map(console -> new BufferedReader(console.reader()));
+        Terminal terminal = new Terminal(writer(System.out), writer(System.err), watched, keyboard);
         Pipeline pipeline = new StandardPipeline(System.getenv());
         // The embedded service leaves threads behind that would hold the process for a while. An exit would take native
         // libraries down under a step that is still at work, and crash.

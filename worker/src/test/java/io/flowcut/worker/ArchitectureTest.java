@@ -278,6 +278,7 @@ class ArchitectureTest {
                 "classes",
                 "formats",
                 "corrections",
+                "collection",
                 "propose",
                 "label",
                 "assembly",

@@ -1,18 +1,28 @@
 package io.flowcut.activities.classes;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The classes of a job, as they were read when it was submitted. Every video is named by the same ones, and workers need not reach the files.
  *
  * @param classes in the order of their numbers
  * @param examples none where tracks are named by text
+ * @param centres those of the clusters of the collection that the job adds to; null where it fits its own
  */
-public record ClassDefinitions(List<Definition> classes, List<Example> examples) {
+public record ClassDefinitions(
+        List<Definition> classes,
+        List<Example> examples,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ArtifactRef centres) {
+
+    public ClassDefinitions(List<Definition> classes, List<Example> examples) {
+        this(classes, examples, null);
+    }
 
     /** @param phrases what describes it to a text encoder */
     public record Definition(String name, List<String> phrases) {

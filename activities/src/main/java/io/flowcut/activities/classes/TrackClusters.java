@@ -33,12 +33,32 @@ public record TrackClusters(ArtifactStore store) {
 
     /** The same outcomes with named tracks. Videos are in memory one page at a time, and another attempt goes on with the next page. */
     public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
-        Classifier classifier =
-                classifier(sample(recorded, progress), config.classes().clusters());
+        Classifier classifier = givenCentres(store, config)
+                .map(centres -> StoredJson.read(store, centres, Classifier.class))
+                .orElseGet(() ->
+                        classifier(sample(recorded, progress), config.classes().clusters()));
         ArtifactRef stored = StoredJson.write(store, classifier);
         TrackNaming naming = new TrackNaming(store, config, progress);
         return new Outcomes(store)
                 .replace(recorded, video -> Optional.of(naming.cluster(video, classifier, stored)), progress);
+    }
+
+    /** The centres of the collection that a job adds to, if it has some. */
+    public static Optional<ArtifactRef> givenCentres(ArtifactStore store, PipelineConfig config) {
+        return config.classes()
+                .definitions()
+                .filter(any -> config.dataset().append())
+                .map(stored -> ClassDefinitions.read(store, stored).centres());
+    }
+
+    /** The centres that the tracks of a clustered video were named after; empty where the store has lost them. */
+    public static Optional<ArtifactRef> centresOf(ArtifactStore store, VideoResult video) {
+        return video.naming()
+                .flatMap(naming -> store.present(naming.sources()))
+                .map(sources -> StoredJson.read(store, sources, ArtifactRef[].class))
+                // TrackNaming lists them second. A video that was restored from its labels has no sources.
+                .filter(sources -> sources.length > 1)
+                .flatMap(sources -> store.present(sources[1]));
     }
 
     private static Classifier classifier(List<Embedding> sample, int clusters) {

@@ -22,6 +22,7 @@ import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -351,7 +352,11 @@ public final class CheckedTracks {
             List<Track> tracks = VideoTracks.read(store, video).tracks();
             Corrections corrections = fitting(of(video.info()), video).on(tracks);
             List<Track> corrected = corrections.apply(tracks);
-            VideoResult result = VideoTracks.replace(store, video, corrected, matching, video.naming())
+            MatchingConfig own = video.origin()
+                    .filter(origin -> origin.kept().isPresent())
+                    .map(VideoOrigin::matching)
+                    .orElse(matching);
+            VideoResult result = VideoTracks.replace(store, video, corrected, own, video.naming())
                     .withDoubts(Doubts.afterChange(video.info(), tracks, corrected, store));
             Map<Integer, String> names = new HashMap<>();
             corrections.tracks().forEach(one -> names.put(one.id(), one.category()));

@@ -60,8 +60,13 @@ public final class CompleteFrames {
 
     /** Ascending, and no two touch. */
     public List<FrameRange> of(VideoInfo video) {
+        return byFile.isEmpty() ? List.of() : of(video, Coverage.of(video, store));
+    }
+
+    /** The same for a caller that knows what was seen of the video. */
+    public List<FrameRange> of(VideoInfo video, Coverage seen) {
         LabelledFrames labelled = video.labelled();
-        List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video, store), List.of());
+        List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video, seen), List.of());
         return FrameRanges.within(all, labelled.first(), labelled.end());
     }
 
@@ -81,7 +86,10 @@ public final class CompleteFrames {
     }
 
     static String name(VideoInfo video, ArtifactStore store) {
-        Coverage seen = Coverage.of(video, store);
+        return name(video, Coverage.of(video, store));
+    }
+
+    private static String name(VideoInfo video, Coverage seen) {
         LabelledFrames frames = seen.frames();
         boolean every = frames.count() == frames.end() - frames.first();
         Sha256 digest = new Sha256()

@@ -3,6 +3,7 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
@@ -16,10 +17,9 @@ import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Puts the labels together from the artifacts of all videos, one video at a time: annotations.json and segments.json, or the
@@ -29,7 +29,8 @@ public final class DatasetAssembly {
     private final ArtifactStore store;
     private final FrameNames names;
     private final long wholeBytes;
-    private final Set<String> finishedParts = new HashSet<>();
+    private EarlierBatches earlier = EarlierBatches.NONE;
+    private CollectionChanges changes = CollectionChanges.NONE;
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
         this(store, names, VideoParts.EARLIER_HEAP);
@@ -41,9 +42,15 @@ public final class DatasetAssembly {
         this.names = names;
     }
 
-    /** Leaves out the parts of the packed layout that have these paths, since they are written already. */
-    public DatasetAssembly reusing(Set<String> parts) {
-        finishedParts.addAll(parts);
+    /** Leaves out the parts of the packed layout that are written already. */
+    public DatasetAssembly reusing(EarlierBatches batches) {
+        earlier = batches;
+        return this;
+    }
+
+    /** For outcomes that were merged with those of earlier jobs. */
+    public DatasetAssembly after(CollectionChanges merged) {
+        changes = merged;
         return this;
     }
 
@@ -83,16 +90,18 @@ public final class DatasetAssembly {
         String namedBy = totals.naming().map(Naming::model).orElse(null);
         List<String> classes = totals.naming()
                 .map(naming -> checked.classesAfter(
-                        totals.classes(store), request.config().classes().keepUnnamed()))
+                        Stream.concat(changes.firstClasses().stream(), totals.classes(store).stream())
+                                .toList(),
+                        request.config().classes().keepUnnamed()))
                 .orElseGet(checked::classes);
-        String method =
-                totals.hasPrompts() ? Provenance.of(labelledBy).withPrompts().toString() : labelledBy;
+        Provenance ofAll = Provenance.of(changes.labelledByOr(labelledBy));
+        String method = (totals.hasPrompts() ? ofAll.withPrompts() : ofAll).toString();
         LabelHeader header = new LabelHeader(request.name(), method, namedBy, classes);
         String labels;
         try {
             labels = request.config().dataset().packed()
                     ? new PackedAssembly(store, names, checked, PackedAssembly.Sizes.STANDARD, progress)
-                            .write(header, videos, output, finishedParts, totals)
+                            .write(header, videos, output, earlier, totals)
                     : new JsonAssembly(store, names, checked, videos, wholeBytes, totals, progress)
                             .write(header, output);
         } catch (IOException | UncheckedIOException e) {
@@ -101,6 +110,7 @@ public final class DatasetAssembly {
         }
         // What was found comes first: flowcut import starts from there.
         RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
+                .with(changes, totals.tracksByBatch())
                 .write(store);
         return totals.result(corrected, labels, classes);
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Adds up what the videos of a dataset report. */
@@ -32,6 +33,7 @@ final class DatasetTotals {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
     private final Map<String, Long> byClass = new HashMap<>();
+    private final Map<String, Map<String, Long>> byBatch = new TreeMap<>();
     private Optional<Naming> naming = Optional.empty();
     private final Set<ArtifactRef> classLists = new LinkedHashSet<>();
     private boolean unnamed;
@@ -64,8 +66,12 @@ final class DatasetTotals {
         unnamed |= video.naming().isEmpty() && video.trackCount() > 0;
         prompted |= video.info().source().prompts().isPresent();
         leftOut += video.naming().map(Naming::leftOut).orElse(0);
-        video.stats().forEach(step -> stats.merge(step.step(), step, StepStats::plus));
-        video.info().warnings().forEach(warning -> warn(videoId + ": " + warning));
+        if (video.kept().isEmpty()) {
+            video.stats().forEach(step -> stats.merge(step.step(), step, StepStats::plus));
+            video.info().warnings().forEach(warning -> warn(videoId + ": " + warning));
+        } else {
+            unnamed |= video.origin().orElseThrow().settings().containsKey("classes.keepUnnamed");
+        }
     }
 
     /** A PNG has no room for all ids. */
@@ -77,6 +83,16 @@ final class DatasetTotals {
 
     void countTracks(String className, long count) {
         byClass.merge(className, count, Long::sum);
+    }
+
+    /** Counts the tracks of a batch of the packed layout. */
+    void countTracks(String batch, Map<String, Long> byItsClasses) {
+        byItsClasses.forEach(this::countTracks);
+        byBatch.put(batch, byItsClasses);
+    }
+
+    Map<String, Map<String, Long>> tracksByBatch() {
+        return byBatch;
     }
 
     /** The classes that tracks were named by. Videos differ in them only by their prompts; "object" is among them if some track has none. */

@@ -1,5 +1,6 @@
 package io.flowcut.activities.label;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
@@ -25,17 +26,18 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the packed layout, a batch of videos at a time. The parts of a batch are named after its content, so another attempt
- * goes on with the first part that is missing, and a correction rewrites one batch.
+ * goes on with the first part that is missing, a correction rewrites one batch, and new videos rewrite none.
  */
 record PackedAssembly(
         ArtifactStore store, FrameNames names, CheckedTracks checked, Sizes sizes, StepProgress progress) {
@@ -51,7 +53,6 @@ record PackedAssembly(
             List<PackedManifest.Part> parts, List<PackedManifest.Video> videos, Map<String, Long> tracksByClass) {}
 
     /**
-     * @param finished the paths of parts that need not be written again
      * @param totals is told the tracks of each class
      * @return the digest of the manifest
      */
@@ -59,46 +60,47 @@ record PackedAssembly(
             LabelHeader header,
             Iterable<VideoResult> videos,
             OutputFolder output,
-            Set<String> finished,
+            EarlierBatches earlier,
             DatasetTotals totals)
             throws IOException {
-        List<PackedManifest.Part> parts = new ArrayList<>();
-        List<PackedManifest.Video> described = new ArrayList<>();
+        SortedMap<Integer, Written> batches = new TreeMap<>();
         StepProgress entries = progress.tally("entries written");
-        Iterator<VideoResult> rest = videos.iterator();
-        for (int number = 0; rest.hasNext(); number++) {
-            List<VideoResult> batch = nextBatch(rest);
+        Map<String, PackedManifest.Batch> published = Maps.uniqueIndex(earlier.batches(), PackedManifest.Batch::name);
+        new Batching(sizes, earlier.batches(), videos).forEach((number, batch) -> {
             String key = key(number, batch);
-            Written written = StoredJson.find(store, key, Written.class)
-                    .filter(known -> known.parts().stream().allMatch(part -> finished.contains(part.path())))
+            String name = name(number, key);
+            Written written = asPublished(published.get(name), earlier)
+                    .or(() -> StoredJson.find(store, key, Written.class))
+                    .filter(known -> earlier.areFinished(known.parts()))
                     .orElse(null);
             if (written == null) {
-                String name = String.format(Locale.ROOT, "%05d-%s", number, key.substring(0, KEY_DIGITS));
-                written = writeBatch(batch, new TableWriter.Target(output, name, sizes.rows(), finished), entries);
+                written = writeBatch(
+                        batch, new TableWriter.Target(output, name, sizes.rows(), earlier.finished()), entries);
                 StoredJson.keep(store, key, written);
                 progress.stored();
             }
-            parts.addAll(written.parts());
-            described.addAll(written.videos());
-            written.tracksByClass().forEach(totals::countTracks);
+            batches.put(number, written);
+            totals.countTracks(name, written.tracksByClass());
             entries.finished(0);
-        }
-        byte[] manifest = Json.line(header.manifest(parts, described));
+        });
+        byte[] manifest = Json.line(header.manifest(
+                batches.values().stream()
+                        .flatMap(batch -> batch.parts().stream())
+                        .toList(),
+                batches.values().stream()
+                        .flatMap(batch -> batch.videos().stream())
+                        .toList()));
         String digest = Sha256.of(manifest);
         output.deleteSummaryOfOtherLabels(digest);
         output.write(OutputNames.PACKED, manifest);
         return digest;
     }
 
-    private List<VideoResult> nextBatch(Iterator<VideoResult> rest) {
-        List<VideoResult> batch = new ArrayList<>();
-        long frames = 0;
-        while (rest.hasNext() && batch.size() < sizes.videos() && frames < sizes.frames()) {
-            VideoResult video = rest.next();
-            batch.add(video);
-            frames += video.info().frames();
-        }
-        return batch;
+    /** This takes no request, and holds after the garbage collection has removed the batch's key. */
+    private static Optional<Written> asPublished(PackedManifest.@Nullable Batch batch, EarlierBatches earlier) {
+        return Optional.ofNullable(batch)
+                .flatMap(one -> Optional.ofNullable(earlier.tracksByBatch().get(one.name()))
+                        .map(tracks -> new Written(one.parts(), one.videos(), tracks)));
     }
 
     private String key(int number, List<VideoResult> batch) {
@@ -117,6 +119,10 @@ record PackedAssembly(
                 .input(content.hex())
                 .config(sizes)
                 .hex();
+    }
+
+    private static String name(int number, String key) {
+        return String.format(Locale.ROOT, "%05d-%s", number, key.substring(0, KEY_DIGITS));
     }
 
     private Written writeBatch(List<VideoResult> batch, TableWriter.Target target, StepProgress entries)

@@ -18,9 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class WrittenMasks {
     private final Map<String, Folder> folders = new ConcurrentHashMap<>();
 
-    private record Folder(int files, Instant oldest) {
+    private record Folder(int files, Instant oldest, Instant newest) {
         Folder plus(Folder other) {
-            return new Folder(files + other.files, Collections.min(List.of(oldest, other.oldest)));
+            return new Folder(
+                    files + other.files,
+                    Collections.min(List.of(oldest, other.oldest)),
+                    Collections.max(List.of(newest, other.newest)));
         }
     }
 
@@ -33,7 +36,7 @@ public final class WrittenMasks {
                 video -> files.list(masks.resolve(video), file -> {
                     counted.finished(0);
                     if (!file.folder() && file.location().name().endsWith(".png")) {
-                        folders.merge(video, new Folder(1, file.modified()), Folder::plus);
+                        folders.merge(video, new Folder(1, file.modified(), file.modified()), Folder::plus);
                     }
                 }));
     }
@@ -58,8 +61,14 @@ public final class WrittenMasks {
         return folder(video).oldest();
     }
 
+    /** Whether each labelled frame of a video has its file, and none has changed after some time. */
+    boolean areWholeSince(VideoInfo video, Instant time) {
+        return count(video) == video.labelled().count()
+                && !folder(video).newest().isAfter(time);
+    }
+
     private Folder folder(VideoInfo video) {
-        return folders.getOrDefault(video.source().videoId(), new Folder(0, Instant.MIN));
+        return folders.getOrDefault(video.source().videoId(), new Folder(0, Instant.MIN, Instant.MIN));
     }
 
     /** The ids of all videos that have masks. */

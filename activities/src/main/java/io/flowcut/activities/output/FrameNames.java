@@ -1,8 +1,11 @@
 package io.flowcut.activities.output;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Collections;
@@ -12,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -26,28 +28,27 @@ public interface FrameNames {
      */
     List<String> of(VideoInfo video);
 
+    /** The names that the probe has noted. They need no video, which may have expired. */
+    static FrameNames stored(ArtifactStore store) {
+        return video -> ofFiles(VideoIndex.fileNames(video, store), video);
+    }
+
     /**
-     * The names that the video's frames say themselves, composed in Unicode whatever the disk has. Where two frames say the
-     * same (one image in two formats), all of the video's are called by their index with five digits.
-     *
-     * @param opener opens a video; what it opens is closed here
+     * The names of the frames' files without their endings, composed in Unicode whatever the disk has. Where two are the same (one image in two
+     * formats), or the frames are no files, all are called by their index with five digits.
      */
-    static FrameNames fromSource(Function<VideoInfo, FrameSource> opener) {
-        return video -> {
-            List<String> numbered = new ComputedList<>(video.frames(), FrameSource::numbered);
-            try (FrameSource source = opener.apply(video)) {
-                List<String> own = new ComputedList<>(video.frames(), source::name);
-                // Those of a video file, which may be millions, are not kept.
-                if (own.equals(numbered)) {
-                    return numbered;
-                }
-                List<String> names = own.stream()
-                        .map(name -> SafeNames.require(
-                                SpelledPath.composed(name), video.source().uri()))
-                        .toList();
-                return repeated(names).isEmpty() ? names : numbered;
-            }
-        };
+    static List<String> ofFiles(List<String> files, VideoInfo video) {
+        List<String> numbered = new ComputedList<>(video.frames(), FrameSource::numbered);
+        List<String> own = ComputedList.of(files, Location::stem);
+        // Those of a video file, which may be millions, are not kept.
+        if (own.isEmpty() || own.equals(numbered)) {
+            return numbered;
+        }
+        List<String> names = own.stream()
+                .map(name -> SafeNames.require(
+                        SpelledPath.composed(name), video.source().uri()))
+                .toList();
+        return repeated(names).isEmpty() ? names : numbered;
     }
 
     /** A name that two frames have. It takes no memory where the names count up. */

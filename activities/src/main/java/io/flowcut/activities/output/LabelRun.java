@@ -96,6 +96,7 @@ public record LabelRun(
      * @param footage null in formats 1 and 2, whose videos were labelled whole
      * @param ignored as in {@link Coverage}; format 3 has none
      * @param complete the frames in which a person says that no object is missing
+     * @param origin null where it was labelled as the run says
      */
     public record SourceVideo(
             String videoId,
@@ -107,11 +108,27 @@ public record LabelRun(
             List<Integer> shots,
             @Nullable Footage footage,
             @Nullable Rle ignored,
-            List<FrameRange> complete) {
+            List<FrameRange> complete,
+            @Nullable RecordedOrigin origin) {
         public SourceVideo {
             // JSON has it only where there are some.
             complete = complete == null ? List.of() : complete;
             require("videoId, uri, digest or shots", videoId, uri, digest, shots);
+        }
+
+        /** One that was labelled as its run says. */
+        public SourceVideo(
+                String videoId,
+                String uri,
+                String digest,
+                int frames,
+                int width,
+                int height,
+                List<Integer> shots,
+                @Nullable Footage footage,
+                @Nullable Rle ignored,
+                List<FrameRange> complete) {
+            this(videoId, uri, digest, frames, width, height, shots, footage, ignored, complete, null);
         }
 
         /** What was looked at. Format 3 tells only the rectangle around a region, and not whether bars made it. */
@@ -131,7 +148,8 @@ public record LabelRun(
         }
 
         private SourceVideo at(String place) {
-            return new SourceVideo(videoId, place, digest, frames, width, height, shots, footage, ignored, complete);
+            return new SourceVideo(
+                    videoId, place, digest, frames, width, height, shots, footage, ignored, complete, origin);
         }
     }
 
@@ -149,6 +167,13 @@ public record LabelRun(
     /** Whether a place may be an output folder, and is not the file of a dataset. Some S3 servers fail for keys below a file. */
     public static boolean mayBeIn(String uri) {
         return !uri.matches("(?is).*\\.(json|ya?ml)/?");
+    }
+
+    /** How one video was labelled. In a collection, {@link #labelledBy()} has the methods of all videos together. */
+    public Provenance labelledBy(SourceVideo video) {
+        return video.origin() == null
+                ? labelledBy
+                : Provenance.of(video.origin().labelledBy());
     }
 
     public Map<String, SourceVideo> byId() {

@@ -40,6 +40,41 @@ public final class Outcomes {
         return pages.put(request.previous(), added);
     }
 
+    /** Begins to change some outcomes, or to write new ones. */
+    public Writer writer(Optional<ArtifactRef> recorded) {
+        return new Writer(recorded);
+    }
+
+    /** Takes outcomes in any order, and stores them a page at a time. Not thread-safe. */
+    public final class Writer {
+        private final List<VideoOutcome> unwritten = new ArrayList<>();
+        private Optional<ArtifactRef> recorded;
+
+        private Writer(Optional<ArtifactRef> recorded) {
+            this.recorded = recorded;
+        }
+
+        public void put(int position, VideoResult video) {
+            put(new VideoOutcome(position, Optional.of(video), Optional.empty()));
+        }
+
+        public void put(VideoOutcome outcome) {
+            unwritten.add(outcome);
+            if (unwritten.size() == StoredPages.SIZE) {
+                flush();
+            }
+        }
+
+        /** Stores what it was given, and returns the reference to all outcomes. */
+        public ArtifactRef flush() {
+            if (recorded.isEmpty() || !unwritten.isEmpty()) {
+                recorded = Optional.of(append(new OutcomesRequest(recorded, unwritten)));
+                unwritten.clear();
+            }
+            return recorded.orElseThrow();
+        }
+    }
+
     /** The same outcomes, with another result for each video that the function gives one for. */
     public ArtifactRef replace(ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change) {
         return replace(recorded, change, StepProgress.UNSHOWN);

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -27,9 +28,17 @@ import java.util.regex.Pattern;
  * @param finished when the outputs were put together, ISO 8601 in UTC
  * @param digest SHA-256 of both label files, by which run.json knows them too; empty in manifests of FlowCut 0.1.0
  * @param references where everything is reached from
+ * @param tracksByBatch for each batch of packed labels, by its name, the number of tracks of each class; a later run need not read it to count them
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record RunManifest(String output, String name, String finished, String digest, List<ArtifactRef> references) {
+public record RunManifest(
+        String output,
+        String name,
+        String finished,
+        String digest,
+        List<ArtifactRef> references,
+        CollectionChanges changes,
+        Map<String, Map<String, Long>> tracksByBatch) {
     /** What is staged has another URI than what is published. */
     private static final Pattern STAGING = Pattern.compile("/" + Pattern.quote(OutputNames.STAGING) + "(/.*)?$");
 
@@ -37,6 +46,9 @@ public record RunManifest(String output, String name, String finished, String di
         // JSON of FlowCut 0.1.0 lacks it.
         digest = digest == null ? "" : digest;
         references = List.copyOf(references);
+        // So does JSON up to 0.6.0.
+        changes = changes == null ? CollectionChanges.NONE : changes;
+        tracksByBatch = tracksByBatch == null ? Map.of() : tracksByBatch;
     }
 
     /** Where a run's outputs are published, when they are staged now. */
@@ -46,7 +58,28 @@ public record RunManifest(String output, String name, String finished, String di
 
     /** The manifest of a run that is about to finish. */
     public static RunManifest of(String output, String name, String digest, List<ArtifactRef> references) {
-        return new RunManifest(published(output), name, Instant.now().toString(), digest, references);
+        return new RunManifest(
+                published(output),
+                name,
+                Instant.now().toString(),
+                digest,
+                references,
+                CollectionChanges.NONE,
+                Map.of());
+    }
+
+    public RunManifest with(CollectionChanges changed, Map<String, Map<String, Long>> batches) {
+        return new RunManifest(output, name, finished, digest, references, changed, batches);
+    }
+
+    /** The outcomes of its videos before any correction. */
+    public ArtifactRef found() {
+        return references.get(0);
+    }
+
+    /** The same with the corrections that the labels have. */
+    public ArtifactRef corrected() {
+        return references.get(references.size() - 1);
     }
 
     /** The name of the manifest in the store. */

@@ -30,6 +30,11 @@ public final class StagingFolder {
         return Location.of(staging).name().endsWith(WITHOUT_MASKS) ? RunManifest.published(staging) : staging;
     }
 
+    /** Whether a job writes to a staging folder. One that a command of 0.5.0 or earlier has submitted writes straight to its output. */
+    public static boolean isOne(String uri) {
+        return !RunManifest.published(uri).equals(uri);
+    }
+
     /** Removes what jobs have staged in an output folder; only for its owner. */
     public static void clear(FileSystem files, Location output) {
         Location all = output.resolve(OutputNames.STAGING);

@@ -126,6 +126,16 @@ public sealed interface VideoIndex {
             this(files, reading, 0, 0, new double[0], 0);
         }
 
+        /** Stands in for an index that was lost, of a video of any kind. No frame can be read by it. */
+        public static Folder ofNames(List<String> names) {
+            return new Folder(
+                    names.stream().map(name -> new Frame(name + ".jpg", "")).toList(), null);
+        }
+
+        public boolean hasNamesAlone() {
+            return files.get(0).sha256().isEmpty();
+        }
+
         /** SHA-256 over names, contents and how they are read. */
         public String digest() {
             Sha256 all = new Sha256();

@@ -101,7 +101,8 @@ class PackedAssemblyTest {
                         new LabelHeader("test", "flowcut", null, List.of("dust", "cell")),
                         List.of(videos),
                         OutputFolder.of(out),
-                        PackedFolder.of(out).parts(),
+                        EarlierBatches.of(PackedFolder.of(out), Optional.empty())
+                                .and(PackedFolder.of(out).parts()),
                         new DatasetTotals());
     }
 

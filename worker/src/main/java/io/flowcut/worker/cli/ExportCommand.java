@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -224,6 +225,9 @@ final class ExportCommand extends BaseCommand {
                 return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
             }
         });
+        if (run.isPresent() && format.hasImages(target)) {
+            export.images().with(images -> leaveOut(images.missing(), dataset));
+        }
         write(export);
         opened.earlier()
                 .flatMap(scores -> scores.unknown().stream().findFirst())
@@ -232,9 +236,21 @@ final class ExportCommand extends BaseCommand {
                         + " row is checked; label the video again"));
         if (!complete
                 && format.isTrainingFolder(target)
-                && run.filter(one -> !one.labelledBy().findsEveryInstance()).isPresent()) {
+                && run.filter(one -> one.videos().stream()
+                                .anyMatch(video -> !one.labelledBy(video).findsEveryInstance()))
+                        .isPresent()) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
+    }
+
+    /** Returns how many they are. */
+    private int leaveOut(Set<String> missing, DatasetPart dataset) {
+        if (!missing.isEmpty()) {
+            note("this format needs frames, so it leaves out the videos that are gone or have changed: "
+                    + String.join(", ", missing));
+            dataset.dropVideos(missing);
+        }
+        return missing.size();
     }
 
     private void exportAssembled(Location folder, Optional<String> side, Location target, AnyFiles files, Path work) {

@@ -26,7 +26,7 @@ final class HelpPages {
 
     /** Headings, each with the names of its commands between spaces. */
     private static final Map<String, String> COMMANDS = ImmutableMap.of(
-            "Label videos", "demo label models config doctor",
+            "Label videos", "demo label remove models config doctor",
             "Correct and export labels", "review import export",
             "Train a model and use it", "self-train dataset train predict",
             "Measure quality", "evaluate ablate generate",
@@ -35,7 +35,7 @@ final class HelpPages {
 
     private static final Map<String, String> OPTIONS = ImmutableMap.of(
             "Output",
-            "--out --name --layout --preview --register",
+            "--out --name --append --replace --layout --preview --register",
             "Method (by default, objects are found by their motion and appearance)",
             "--count --model --detector --learn-from --prompts --preset",
             "Classes (by default, every track is an \"object\")",
@@ -49,7 +49,7 @@ final class HelpPages {
             "Settings",
             "--config --set",
             "On a cluster",
-            "--temporal --detach --again --replace --priority --fairness-key");
+            "--temporal --detach --again --priority --fairness-key");
 
     private HelpPages() {}
 

@@ -2,13 +2,17 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.EndangeredVideos;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.PreviewJob;
 import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +39,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut label clip.mp4 --out out/clip",
+            "  flowcut label tuesday/ --out out/all --append",
             "  flowcut label gate.mp4 --out out/gate --start 1:30 --end 2:00 --ignore 0,0,320,40 --preview",
             "  flowcut label videos/ --out out/named --classes person,car,dog",
             "  flowcut label videos/ --out out/street --detector detr-resnet-50 --classes person,car",
@@ -64,6 +69,14 @@ class LabelCommand extends BaseCommand {
     private boolean preview;
 
     @Mixin
+    private AppendOption append;
+
+    @Option(
+            names = "--replace",
+            description = "Remove the labels of videos that the inputs lack, without asking on a terminal.")
+    private boolean replace;
+
+    @Mixin
     private ConfigOptions config;
 
     @Mixin
@@ -85,6 +98,10 @@ class LabelCommand extends BaseCommand {
         FlowCutConfig given = config.load(environment(), assignments);
         FlowCutConfig loaded = withModel(given, storage -> Job.store(storage, out));
         LabelJob job = new LabelJob(videos.inputs, name, /* replace= */ true, given.pipeline());
+        append.check(this, replace, learns(loaded));
+        if (!append.wanted && !replace && !preview && terminal().keyboard().isPresent()) {
+            confirmRemoval(EndangeredVideos.of(videos.inputs, out, loaded));
+        }
         if (learns(loaded)) {
             require(
                     !preview,
@@ -103,11 +120,23 @@ class LabelCommand extends BaseCommand {
                 return reporter(output).report(run(new PreviewJob(job), fresh, folder, EmbeddedService::new, output));
             }
         }
-        LabelJob.Labelled labelled = run(job, loaded, out, temporal.services(environment()), output);
+        LabelJob.Labelled labelled = run(append.apply(job), loaded, out, temporal.services(environment()), output);
         videos.keepArena(Location.of(out), loaded.storage(), this::note);
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
         return reporter(output).report(labelled);
+    }
+
+    private void confirmRemoval(List<String> ids) {
+        if (ids.isEmpty()) {
+            return;
+        }
+        note(out + " holds the labels of " + Markdown.count(ids.size(), "video") + " that the inputs lack: "
+                + CollectionChanges.firstOf(ids));
+        if (!terminal().confirms("remove them?")) {
+            throw FlowCutException.config(
+                    out + ": nothing was changed; --append keeps its videos, and adds the new ones");
+        }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.function.Predicate.not;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
@@ -88,6 +89,9 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
         result.put("state", summary.state());
         result.put("labelledBy", summary.labelledBy());
         result.putAll(Json.COMPACT.convertValue(summary.counts(), new TypeReference<Map<String, Long>>() {}));
+        if (summary.appended() != null) {
+            result.put("appended", summary.appended());
+        }
         if (summary.classes() != null) {
             result.put("classes", summary.classes());
         }
@@ -105,8 +109,15 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
 
     void print(RunSummary summary, String report) {
         Counts counts = summary.counts();
+        AppendedVideos appended = summary.appended();
+        if (appended != null) {
+            terminal.printf(
+                    "added %s, replaced %d and kept %d%n",
+                    count(appended.added(), "video"), appended.replaced(), appended.kept());
+        }
         terminal.printf(
-                "labelled %s: %s, %s in %s, %s%n",
+                "%s %s: %s, %s in %s, %s%n",
+                appended == null ? "labelled" : "the output has",
                 count(counts.videos(), "video"),
                 count(counts.frames(), "frame"),
                 count(counts.masks(), "mask"),

@@ -33,6 +33,7 @@ import picocli.CommandLine.ScopeType;
             ExportCommand.class,
             ReviewCommand.class,
             ImportCommand.class,
+            RemoveCommand.class,
             ModelsCommand.class,
             PlanCommand.class,
             WorkerCommand.class,

@@ -37,7 +37,7 @@ final class SubmitCommand extends BaseCommand {
             names = {"-o", "--out"},
             required = true,
             paramLabel = "URI",
-            description = "Folder that the workers write to, or s3://bucket/prefix; one for every job.")
+            description = "Folder that the workers write to, or s3://bucket/prefix; one job at a time.")
     private String out;
 
     @Option(
@@ -49,6 +49,9 @@ final class SubmitCommand extends BaseCommand {
 
     @Option(names = "--replace", description = "Replace the labels that an ended job has left in the output folder.")
     private boolean replace;
+
+    @Mixin
+    private AppendOption append;
 
     @Mixin
     private OrderOptions order;
@@ -67,11 +70,12 @@ final class SubmitCommand extends BaseCommand {
         Submitter submitter = new Submitter(this, temporal, order.order(this), json.wanted);
         FlowCutConfig given = config.load(environment(), videos.settings());
         FlowCutConfig loaded = withModel(given, StorageConfig::shared);
+        append.check(this, replace, learns(loaded));
         JobOutput output = JobOutput.of(out);
         String name = videos.name.orElseGet(output::name);
         Job.Kind<?> job = learns(loaded)
                 ? new LearningJob(videos.inputs, name, out, replace)
-                : new LabelJob(videos.inputs, name, replace, given.pipeline());
+                : append.apply(new LabelJob(videos.inputs, name, replace, given.pipeline()));
         submitter.submit(job, loaded, out, again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP);
         videos.keepArena(output.place(), loaded.storage(), this::note);
         if (!learns(loaded) && VideoOptions.suggestCompleteLabels(loaded.pipeline())) {

@@ -40,7 +40,7 @@ public final class ConfigSchema {
     public static Map<String, Object> values(Record... parts) {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Record part : parts) {
-            keys(part).forEach(key -> values.put(key.key(), key.value()));
+            values.putAll(Settings.values(part));
         }
         return values;
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.mlflow.TrackingEvent;
@@ -20,11 +21,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** What MLflow is told of a finished labelling job. */
 record LabellingRun(RunSummary summary, Location out) {
     /** So many fit into a description. */
     private static final int MOST_SKIPPED = 5;
+
+    private static final int MOST_WARNINGS = 3;
 
     /** The settings that have shaped the labels. The artifact run.json has all. */
     Map<String, Map<String, Object>> parameters() {
@@ -77,7 +81,23 @@ record LabellingRun(RunSummary summary, Location out) {
                                 Markdown.count(counts.videos(), "video"),
                                 Markdown.count(summary.doubts().videos(), "video"),
                                 Markdown.longCode(out.toString()));
-        return (verdict + "\n\n" + found + "\n" + skipped()).strip();
+        return (verdict + appended() + "\n\n" + found + "\n" + warnings() + skipped()).strip();
+    }
+
+    private String appended() {
+        AppendedVideos videos = summary.appended();
+        return videos == null
+                ? ""
+                : " It added %s, replaced %d and kept %d."
+                        .formatted(Markdown.count(videos.added(), "video"), videos.replaced(), videos.kept());
+    }
+
+    /** The first ones name the videos that were removed. */
+    private String warnings() {
+        return summary.otherWarnings().stream()
+                .limit(MOST_WARNINGS)
+                .map(warning -> "\n- Warning: " + Markdown.longCode(warning))
+                .collect(Collectors.joining());
     }
 
     private String skipped() {
@@ -127,6 +147,11 @@ record LabellingRun(RunSummary summary, Location out) {
         if (summary.classes() != null) {
             tags.put("flowcut.namedBy", summary.classes().namedBy());
         }
+        if (!summary.otherWarnings().isEmpty()) {
+            tags.put(
+                    "flowcut.warnings",
+                    summary.otherWarnings().stream().limit(MOST_WARNINGS).collect(Collectors.joining("\n")));
+        }
         List<String> doubts = summary.doubts().briefWarnings();
         if (!doubts.isEmpty()) {
             tags.put("flowcut.doubts", String.join("\n", doubts));
@@ -141,6 +166,12 @@ record LabellingRun(RunSummary summary, Location out) {
         Map<String, Number> metrics = new LinkedHashMap<>(RunTracking.fields(summary.counts()));
         if (summary.duplicateRows() > 0) {
             metrics.put("duplicateRows", summary.duplicateRows());
+        }
+        AppendedVideos appended = summary.appended();
+        if (appended != null) {
+            metrics.put("addedVideos", appended.added());
+            metrics.put("replacedVideos", appended.replaced());
+            metrics.put("keptVideos", appended.kept());
         }
         metrics.put("seconds", summary.seconds());
         metrics.put("framesPerSecond", summary.framesPerSecond());

@@ -17,7 +17,9 @@ import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.ContactSheet;
+import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.track.VideoTracks;
@@ -77,7 +79,7 @@ public record HtmlReport(
      * Writes {@code report.html} into the output folder of a run: a reader sees the old page or the new one. Beside it comes
      * {@code labels.png}, some frames with their labels.
      *
-     * @param videos the labelled videos in the order of {@code summary.videos()}
+     * @param videos those to show, as far as there is room
      * @throws FlowCutException of type Storage when the page cannot be written
      */
     public Path write(Path out, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
@@ -128,6 +130,7 @@ public record HtmlReport(
         out.writeArrayFieldStart("videos");
         int number = 0;
         boolean unlisted = false;
+        List<String> missing = new ArrayList<>();
         Iterable<VideoResult> first = Outcomes.prefetched(
                 store,
                 Iterables.limit(videos, shown),
@@ -143,7 +146,8 @@ public record HtmlReport(
                 unlisted |= listed.size() < tracks.tracks().size();
                 Overview overview =
                         Overview.of(tracks.tracks(), listed, info.labelled(), FrameClock.of(info, store), shown);
-                try (FrameSource opened = opener.apply(info)) {
+                try (FrameSource opened =
+                        new FramesOrGrey(info, SIDE, () -> opener.apply(info), () -> missing.add(video.videoId()))) {
                     int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
                     SheetFrames frames = new SheetFrames(opened, sheet, tracks, info.labelled(), onSheet);
                     new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
@@ -156,7 +160,7 @@ public record HtmlReport(
         out.writeEndArray();
         out.writeObjectField("histogram", histogram);
         out.writeObjectField("warnings", summary.otherWarnings());
-        out.writeObjectField("notes", notes(summary.counts().videos(), shown, unlisted));
+        out.writeObjectField("notes", notes(summary, shown, unlisted, missing));
         out.writeEndObject();
         return sheet;
     }
@@ -172,10 +176,14 @@ public record HtmlReport(
         return shown;
     }
 
-    private static List<String> notes(int videos, int shown, boolean unlisted) {
+    private static List<String> notes(RunSummary summary, int shown, boolean unlisted, List<String> missing) {
+        int videos = summary.counts().videos();
         List<String> notes = new ArrayList<>();
+        if (!missing.isEmpty()) {
+            notes.add("videos that are gone or have changed are shown in grey: " + CollectionChanges.firstOf(missing));
+        }
         if (shown < videos) {
-            notes.add("images of the first " + shown + " of " + videos
+            notes.add("images of the " + (summary.appended() == null ? "first " : "newest ") + shown + " of " + videos
                     + " videos are on this page, and the histogram counts their masks");
         }
         if (videos > MAX_LISTED) {

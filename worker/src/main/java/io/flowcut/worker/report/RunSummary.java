@@ -1,11 +1,14 @@
 package io.flowcut.worker.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.Estimate;
+import io.flowcut.activities.output.RecordedOrigin;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.Settings;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *     model, or "truth" where the labels are those of generated clips
  * @param startedAt when this run started, ISO 8601 in UTC
  * @param seconds wall-clock time of this run
- * @param framesPerSecond labelled frames over {@code seconds}; frames of reused steps count too
+ * @param framesPerSecond the frames that this run has labelled over {@code seconds}; frames of reused steps count too
+ * @param appended what a job that appends has changed; null for other jobs. {@code counts} are those of the whole output
  * @param classes what named the tracks, and how many each class has; null where they were not named
  * @param prompts what was read of each file or folder of given labels
  * @param promptsPath the setting {@code prompts.path} as an absolute path
@@ -48,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param doubts the videos whose labels may be wrong; {@code warnings} ends with the same in words
  */
 @JsonInclude(Include.NON_NULL)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record RunSummary(
         int formatVersion,
         String name,
@@ -58,6 +64,7 @@ public record RunSummary(
         double seconds,
         double framesPerSecond,
         Counts counts,
+        @Nullable AppendedVideos appended,
         @Nullable ClassCounts classes,
 
         @JsonInclude(Include.NON_EMPTY) @Nullable List<LabelSummary> prompts,
@@ -81,6 +88,8 @@ public record RunSummary(
     /** The row of {@code steps} for the time in which no step ran. */
     public static final String OTHER = "other";
 
+    private static final int LONGEST_WARNING = 1500;
+
     public RunSummary {
         models = List.copyOf(models);
         steps = List.copyOf(steps);
@@ -101,10 +110,13 @@ public record RunSummary(
         return steps.stream().mapToLong(Step::reused).sum();
     }
 
-    /** The warnings that are no doubts. */
+    /** The warnings that are no doubts. One that names thousands of videos is cut short. */
     public List<String> otherWarnings() {
         Set<String> ofDoubts = Set.copyOf(doubts.warnings());
-        return warnings.stream().filter(warning -> !ofDoubts.contains(warning)).toList();
+        return warnings.stream()
+                .filter(warning -> !ofDoubts.contains(warning))
+                .map(warning -> StringUtils.abbreviate(warning, "... (run.json has all)", LONGEST_WARNING))
+                .toList();
     }
 
     /** The warnings with only the most severe doubts, for the end of a command or a workflow. */
@@ -158,6 +170,7 @@ public record RunSummary(
      *
      * @param uri where it was read from
      * @param digest SHA-256 of its content
+     * @param origin how it was labelled; null where the run has not appended, and its own settings hold
      * @param plan how it was labelled; null where a release without plans has taken part
      * @param shots the first frame of each shot
      * @param fixedCamera the shots that background subtraction has labelled; the others have the method that {@code labelledBy} names
@@ -167,6 +180,7 @@ public record RunSummary(
      * @param doubts why its labels may be wrong, the most severe first; {@code warnings} ends with the same in words
      */
     @JsonInclude(Include.NON_NULL)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Video(
             String videoId,
             String uri,
@@ -188,7 +202,8 @@ public record RunSummary(
             @JsonInclude(Include.NON_EMPTY) List<FrameRange> complete,
 
             List<String> warnings,
-            List<Doubt> doubts) {
+            List<Doubt> doubts,
+            @Nullable RecordedOrigin origin) {
         public Video {
             doubts = doubts == null ? List.of() : List.copyOf(doubts);
             shots = List.copyOf(shots);

@@ -96,7 +96,9 @@ final class RequestActivitiesImpl implements RequestActivities {
             ActivityBoundary.call(progress -> {
                 try {
                     LabelRequest asked = RequestReader.read(request, LabelRequest.class);
-                    preparation(progress).restore(asked.inputs(), settings(asked), opened.output());
+                    PipelineConfig config =
+                            asked.append() ? withModel(settings(asked)).appending() : settings(asked);
+                    preparation(progress).restore(asked.inputs(), config, opened.output());
                 } catch (FlowCutException e) {
                     // Since gc keeps them, they are most likely still there.
                     log.info("the inputs cannot be listed again: {}", e.getMessage());
@@ -114,7 +116,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     }
 
     Preparation preparation(StepProgress progress) {
-        return new Preparation(storage, knowsAttributes(), progress, log::info);
+        return new Preparation(storage, worker, knowsAttributes(), progress, log::info);
     }
 
     /** Checks that every worker finds the places that a request names. */

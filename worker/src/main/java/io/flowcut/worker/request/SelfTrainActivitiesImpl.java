@@ -282,7 +282,12 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         return new RequestedLabels(
                 asked,
                 RequestedLabels.STAGE,
-                new Preparation(requests.storage(), first.request().searchAttributes(), progress, note -> {}));
+                new Preparation(
+                        requests.storage(),
+                        requests.worker(),
+                        first.request().searchAttributes(),
+                        progress,
+                        note -> {}));
     }
 
     @Override

@@ -1,11 +1,18 @@
 package io.flowcut.worker.review;
 
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.CollectionChanges;
+import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.RecentFrames;
 import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The frames of the videos under review, at a size for the screen. Decoders stay open between requests, since a seek is slow. Thread-safe. */
@@ -21,8 +28,13 @@ final class Frames implements AutoCloseable {
     private final SharedDecoders decoders = new SharedDecoders(0, Long.MAX_VALUE);
     private final RecentFrames recent;
 
+    /** The ids of the videos that have turned out to be gone or changed. */
+    private final Set<String> missing = new ConcurrentSkipListSet<>();
+
     Frames(Storage storage) {
-        recent = new RecentFrames(video -> VideoIndex.open(video, storage, LONGEST, decoders), RECENT_BYTES);
+        recent = new RecentFrames(
+                video -> VideoIndex.open(new VideoProber(storage).readable(video), storage, LONGEST, decoders),
+                RECENT_BYTES);
     }
 
     /** For one thread, which closes it. */
@@ -36,6 +48,28 @@ final class Frames implements AutoCloseable {
             IntStream.rangeClosed(frame - frame % BLOCK, frame).forEach(frames::read);
         }
         return open(video);
+    }
+
+    /** For the screen: the frames that one of the other methods opens, or grey ones. */
+    FrameSource shown(VideoInfo video, Supplier<FrameSource> opener) {
+        return new FramesOrGrey(video, LONGEST, opener, () -> noteMissing(video));
+    }
+
+    void noteMissing(VideoInfo video) {
+        missing.add(video.source().videoId());
+    }
+
+    boolean isMissing(String video) {
+        return missing.contains(video);
+    }
+
+    /** Names the missing videos, if there are any. */
+    Optional<String> problem() {
+        return Optional.of(missing)
+                .filter(videos -> !videos.isEmpty())
+                .map(videos ->
+                        "videos that are gone or have changed are shown in grey, and their tracks can be neither redrawn nor compared: "
+                                + CollectionChanges.firstOf(videos));
     }
 
     @Override

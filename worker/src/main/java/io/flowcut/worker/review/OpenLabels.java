@@ -19,7 +19,9 @@ import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,11 +59,11 @@ final class OpenLabels {
         final CorrectedOutput.Start start = output.start();
         final Map<String, VideoResult> videos = new Outcomes(storage.artifacts()).byId(start.found());
         final List<String> classes = videos.values().stream()
-                .flatMap(video -> video.naming().stream())
-                .findFirst()
-                .map(naming -> ClassDefinitions.read(storage.artifacts(), naming.classes()))
-                .map(ClassDefinitions::names)
-                .orElse(List.of());
+                .flatMap(video -> video.naming().map(Naming::classes).stream())
+                .distinct()
+                .flatMap(list -> ClassDefinitions.read(storage.artifacts(), list).names().stream())
+                .distinct()
+                .toList();
         final CheckedTracks checked = output.corrections(start);
         final CompleteFrames complete = new CompleteFrames(storage.files(), output.root(), storage.artifacts());
         final ComparedTracks compared = new ComparedTracks(storage.files(), output.root(), videos);
@@ -76,7 +78,9 @@ final class OpenLabels {
         }
 
         OpenVideo open(VideoResult video, List<Track> found, Checked said) {
-            Provenance by = Provenance.of(start.summary().path("labelledBy").asText());
+            Provenance by = Provenance.of(video.origin()
+                    .map(VideoOrigin::labelledBy)
+                    .orElse(start.summary().path("labelledBy").asText()));
             return OpenVideo.of(video, found, by.has(Provenance.Source.TRAINED_MODEL), said, storage.artifacts());
         }
     }

@@ -207,7 +207,7 @@ final class Publisher extends BackgroundTask {
             writing = true;
             unreported = report == Report.POSTPONED;
         }
-        output.requireVideos(start);
+
         // Edits go on meanwhile. One that this writing sees only in part is written again by the next.
         CheckedTracks checked = output.corrections(start);
         Predicate<VideoInfo> changed = every ? checked::has : video -> videos.contains(video.digest());

@@ -142,6 +142,7 @@ final class Review implements AutoCloseable {
         List<String> all = new ArrayList<>(problems);
         Stream.of(reader, publisher, similarity, propagations)
                 .forEach(task -> task.problem().ifPresent(all::add));
+        frames.problem().ifPresent(all::add);
         // An object is saved under this monitor, so the page learns of its track and of its end together.
         synchronized (labels) {
             String name = labels.start().name();
@@ -171,7 +172,8 @@ final class Review implements AutoCloseable {
         int frame = video.labelled(request.frame());
         return out -> {
             try (JsonGenerator json = Json.COMPACT.createGenerator(out);
-                    FrameSource source = requests.during(() -> frames.openAt(video.info(), frame))) {
+                    FrameSource source = frames.shown(
+                            video.info(), () -> requests.during(() -> frames.openAt(video.info(), frame)))) {
                 json.writeStartObject();
                 json.writeStringField("revision", video.revision());
                 json.writeFieldName("frame");
@@ -186,7 +188,7 @@ final class Review implements AutoCloseable {
         List<TrackMask> views = video.track(request.look()).views();
         TrackMask view = views.get(Math.floorMod(request.view(), views.size()));
         return requests.during(() -> {
-            try (FrameSource source = frames.open(video.info())) {
+            try (FrameSource source = frames.shown(video.info(), () -> frames.open(video.info()))) {
                 return Thumbnail.jpeg(source.read(view.frame()), view.mask());
             }
         });

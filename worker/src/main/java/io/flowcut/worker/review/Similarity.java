@@ -6,6 +6,7 @@ import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.worker.review.VideoCard.TrackCard;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
@@ -71,7 +72,7 @@ final class Similarity extends BackgroundTask {
             for (TrackCard track : video.tracks()) {
                 Embedding own = embeddings.get(track.look());
                 if (own == null) {
-                    missing++;
+                    missing += frames.isMissing(video.id()) ? 0 : 1;
                 } else {
                     wanted.forEach(other -> scores.merge(track.look(), (float) own.similarity(other), Math::max));
                 }
@@ -99,8 +100,12 @@ final class Similarity extends BackgroundTask {
                     embed(video, batch, this::awaitPause);
                 }
             } catch (FlowCutException e) {
-                // One missing video does not keep the others from being compared.
-                failure = e;
+                // One video does not keep the others from being compared.
+                if (FramesOrGrey.isMissing(e)) {
+                    frames.noteMissing(video.info());
+                } else {
+                    failure = e;
+                }
             }
         }
         if (failure != null) {

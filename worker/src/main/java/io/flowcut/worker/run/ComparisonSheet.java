@@ -5,6 +5,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.ContactSheet;
+import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
@@ -33,7 +34,8 @@ final class ComparisonSheet {
         }
         int frame = video.labelled().frame(video.labelled().count() / 2);
         String caption = video.source().videoId() + ", frame " + frame;
-        try (FrameSource frames = VideoIndex.open(video, storage, SIDE)) {
+        try (FrameSource frames =
+                new FramesOrGrey(video, SIDE, () -> VideoIndex.open(video, storage, SIDE), () -> {})) {
             RgbImage image = frames.read(frame);
             sheet.add(overlay(image, before, frame), caption + ": labels");
             sheet.add(overlay(image, after, frame), caption + ": model");

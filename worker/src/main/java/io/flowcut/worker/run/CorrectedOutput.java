@@ -2,7 +2,9 @@ package io.flowcut.worker.run;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -11,12 +13,14 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.EarlierBatches;
 import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
-import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
@@ -55,8 +59,16 @@ public final class CorrectedOutput {
      *
      * @param summary run.json
      * @param found how the videos ended, before any correction
+     * @param removed the videos that the labels still have, and that {@code found} lacks
      */
-    public record Start(JsonNode summary, ArtifactRef found) {
+    public record Start(
+            JsonNode summary,
+            ArtifactRef found,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> removed) {
+        public Start {
+            removed = removed == null ? List.of() : List.copyOf(removed);
+        }
+
         public String name() {
             return summary.path("name").asText();
         }
@@ -76,17 +88,19 @@ public final class CorrectedOutput {
     }
 
     /**
-     * Opens the store of an output folder.
+     * Opens the store of an output folder, and finishes what a killed job has begun to publish there.
      *
      * @throws FlowCutException of type BadInput when a folder of this machine is no output of a labelling; nothing is made in it then
      */
     public static Storage storage(FlowCutConfig config, String out) {
         Path folder = Location.of(out).path().orElse(null);
-        Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT);
+        Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT, OutputNames.PUBLISHING);
         if (folder != null && signs.map(folder::resolve).noneMatch(Files::isRegularFile)) {
             throw badInput(out, "no run.json there; expected the output folder of flowcut label");
         }
-        return new Storage(Job.store(config.storage(), out));
+        Storage storage = new Storage(Job.store(config.storage(), out));
+        Publication.finish(RunFolder.root(out), storage, config, StepProgress.UNSHOWN);
+        return storage;
     }
 
     public Location root() {
@@ -106,7 +120,7 @@ public final class CorrectedOutput {
                     "the artifacts of its labels are not there; run flowcut label again, or name their store with"
                             + " --set storage.uri=...";
             Optional<ArtifactRef> found = new StoredLabels(storage).find(root, summary);
-            return new Start(summary, found.orElseThrow(() -> badInput(out, missing)));
+            return new Start(summary, found.orElseThrow(() -> badInput(out, missing)), List.of());
         });
     }
 
@@ -133,21 +147,6 @@ public final class CorrectedOutput {
     /** The settings that the labels were made with. */
     public FlowCutConfig settings(Start start) {
         return config.with(ConfigLoader.ofRun(start.summary().path("config")).pipeline());
-    }
-
-    /**
-     * Looks whether the videos are there. The report shows their frames, and without it run.json would not come back.
-     *
-     * @throws FlowCutException of type BadInput that names one that is gone or has changed
-     */
-    public void requireVideos(Start start) {
-        for (VideoResult video : new Outcomes(storage.artifacts()).labelled(start.found())) {
-            VideoIndex.open(video.info(), storage).close();
-            Location place = Location.of(video.info().source().uri());
-            if (storage.files().stat(place).isEmpty()) {
-                throw badInput(place, "the video is gone since it was probed");
-            }
-        }
     }
 
     /**
@@ -219,15 +218,20 @@ public final class CorrectedOutput {
             PipelineConfig pipeline = settings.pipeline();
             ArtifactStore store = storage.artifacts();
             String labelledBy = start.summary().path("labelledBy").asText();
-            FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+            FrameNames names = FrameNames.stored(storage.artifacts());
             try (RunFolder.Staging staging = folder.stage(storage)) {
                 OutputFolder output = new OutputFolder(storage.files(), staging.uri());
                 List<String> masks = new ArrayList<>();
+                Optional<RunManifest> run = RunManifest.beside(storage.files(), root);
+                CollectionChanges changes = run.map(RunManifest::changes)
+                        .orElse(CollectionChanges.NONE)
+                        .without(start.removed());
                 AssembleRequest request = new AssembleRequest(start.name(), start.found(), pipeline, staging.uri());
                 DatasetResult result;
                 if (pipeline.dataset().packed()) {
                     result = new DatasetAssembly(store, names)
-                            .reusing(new PackedFolder(storage.files(), root).parts())
+                            .reusing(EarlierBatches.of(new PackedFolder(storage.files(), root), run))
+                            .after(changes)
                             .process(request, labelledBy, output, checked, entries -> {});
                 } else {
                     // In S3, to fetch a mask takes longer than to compress it.
@@ -241,9 +245,9 @@ public final class CorrectedOutput {
                         }
                     }
                     result = new EarlierLabels(staging, start.found(), checked, assembled)
-                            .assemble(request, labelledBy, output, names);
+                            .assemble(request, labelledBy, changes, output, names);
                 }
-                replacing.accept(() -> staging.publish(masks, result));
+                replacing.accept(() -> staging.publish(masks, RunFolder.Staging.masksOf(start.removed()), result));
                 double seconds = start.summary().path("seconds").asDouble();
                 Instant ended = start.started().plusMillis(Math.round(1000 * seconds));
                 String prompts = start.summary().path("promptsPath").asText();
@@ -271,7 +275,7 @@ public final class CorrectedOutput {
         public void finish() {
             if (isUnfinished()) {
                 Start start = start();
-                requireVideos(start);
+
                 CheckedTracks checked = corrections(start);
                 publish(start, checked, video -> checked.has(video.info()));
                 end();

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.VisSplice;
 import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
@@ -98,16 +99,22 @@ final class EarlierLabels {
     }
 
     /** Stages the label files. A kept video is assembled with its counts alone, and is not opened. */
-    DatasetResult assemble(AssembleRequest request, String labelledBy, OutputFolder output, FrameNames all) {
+    DatasetResult assemble(
+            AssembleRequest request,
+            String labelledBy,
+            CollectionChanges changes,
+            OutputFolder output,
+            FrameNames all) {
         if (!kept.isEmpty()) {
             ArtifactRef none = JsonLines.store(store, List.of());
             checked.standIn(video -> kept(video).map(one -> with(one, one, none, none)));
         }
         FrameNames names = video ->
                 kept.containsKey(video.source().videoId()) ? Collections.nCopies(video.frames(), "") : all.of(video);
-        DatasetResult staged =
-                new DatasetAssembly(store, names).process(request, labelledBy, output, checked, videos -> {});
-        return kept.isEmpty() ? staged : complete(request, staged);
+        DatasetResult staged = new DatasetAssembly(store, names)
+                .after(changes)
+                .process(request, labelledBy, output, checked, videos -> {});
+        return kept.isEmpty() ? staged : complete(request, changes, staged);
     }
 
     private Optional<VideoResult> kept(VideoResult video) {
@@ -115,7 +122,7 @@ final class EarlierLabels {
     }
 
     /** Puts the kept videos into the files that were staged without them. */
-    private DatasetResult complete(AssembleRequest request, DatasetResult staged) {
+    private DatasetResult complete(AssembleRequest request, CollectionChanges changes, DatasetResult staged) {
         Outcomes outcomes = new Outcomes(store);
         ArtifactRef corrected = outcomes.replace(staged.outcomes(), this::kept);
         List<String> ids = new ArrayList<>();
@@ -126,6 +133,7 @@ final class EarlierLabels {
         splice(OutputNames.SEGMENTS, staging, ids, digest);
         String labels = Sha256.finish(digest);
         RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
+                .with(changes, Map.of())
                 .write(store);
         return staged.with(corrected, labels, staged.stats(), staged.classes().map(counts -> plus(counts, tracks)));
     }

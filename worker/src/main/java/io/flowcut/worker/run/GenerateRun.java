@@ -9,7 +9,6 @@ import io.flowcut.activities.label.MaskExport;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.worker.report.RunSummary;
@@ -66,7 +65,7 @@ public record GenerateRun(IntConsumer finished) {
     private static DatasetResult assemble(
             String name, PipelineConfig config, List<VideoResult> videos, Storage storage, String output) {
         ArtifactStore store = storage.artifacts();
-        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        FrameNames names = FrameNames.stored(storage.artifacts());
         OutputFolder folder = new OutputFolder(storage.files(), output);
         MaskExport masks = new MaskExport(store, names);
         List<VideoOutcome> outcomes = new ArrayList<>();

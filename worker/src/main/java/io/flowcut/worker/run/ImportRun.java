@@ -79,7 +79,7 @@ public record ImportRun(FlowCutConfig config, String out) {
                 });
             }
             if (!corrected.isEmpty() || classes || unfinished) {
-                output.requireVideos(start);
+
                 writer.begin(start);
                 Predicate<VideoInfo> changed = unfinished ? checked::has : info -> corrected.contains(info.digest());
                 writer.publish(start, checked, video -> changed.test(video.info()));

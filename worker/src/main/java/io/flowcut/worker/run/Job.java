@@ -77,7 +77,7 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
 
         Preparation preparation() {
             boolean attributes = service.durable() && new ServiceSetup(service.client()).searchAttributesRegistered();
-            return new Preparation(storage(), attributes, progress, notes);
+            return new Preparation(storage(), config, attributes, progress, notes);
         }
     }
 

@@ -21,11 +21,17 @@ import java.util.stream.Stream;
  *
  * @param inputs folders of frames, video files, folders of such, or manifests, on disks or in S3
  * @param replace whether the labels of another run may be written over
+ * @param append whether the output keeps its other videos
  * @param tracked whether MLflow is told of it
  * @param given the settings as the user gave them, where the command has looked up a model of the registry since
  */
 public record LabelJob(
-        List<String> inputs, String name, boolean replace, boolean tracked, Optional<PipelineConfig> given)
+        List<String> inputs,
+        String name,
+        boolean replace,
+        boolean append,
+        boolean tracked,
+        Optional<PipelineConfig> given)
         implements Job.Kind<LabelJob.Labelled> {
     private static final int MOST_NAMED = 500;
 
@@ -35,15 +41,19 @@ public record LabelJob(
 
     /** One that replaces any earlier labels. */
     public LabelJob(List<String> inputs, String name) {
-        this(inputs, name, /* replace= */ true, /* tracked= */ true, Optional.empty());
+        this(inputs, name, /* replace= */ true, /* append= */ false, /* tracked= */ true, Optional.empty());
     }
 
     public LabelJob(List<String> inputs, String name, boolean replace, PipelineConfig given) {
-        this(inputs, name, replace, /* tracked= */ true, Optional.of(given));
+        this(inputs, name, replace, /* append= */ false, /* tracked= */ true, Optional.of(given));
+    }
+
+    public LabelJob appending() {
+        return new LabelJob(inputs, name, /* replace= */ false, /* append= */ true, tracked, given);
     }
 
     public LabelJob untracked() {
-        return new LabelJob(inputs, name, replace, /* tracked= */ false, given);
+        return new LabelJob(inputs, name, replace, append, /* tracked= */ false, given);
     }
 
     /**
@@ -79,7 +89,7 @@ public record LabelJob(
         OpenedLabels opened =
                 new OpenedLabels(request, found.output(), id, job.started().toEpochMilli(), !tracked, aliases);
         boolean overwritten = job.service().durable()
-                && replace
+                && (replace || append)
                 && !job.output().isOf(job.storage().files(), id);
 
         // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
@@ -98,7 +108,7 @@ public record LabelJob(
 
     private LabelRequest request(Job.Opened job, List<String> places) {
         return new LabelRequest(
-                places, job.output().uri(), settings(job, job.config().pipeline()), Optional.of(name), replace);
+                places, job.output().uri(), settings(job, job.config().pipeline()), Optional.of(name), replace, append);
     }
 
     private static Map<String, Object> settings(Job.Opened job, PipelineConfig pipeline) {

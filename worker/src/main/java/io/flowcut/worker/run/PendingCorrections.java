@@ -33,6 +33,7 @@ public final class PendingCorrections {
         Location root = Location.of(out);
         if (root.path()
                 .filter(folder -> !Files.isRegularFile(folder.resolve(OutputNames.IMPORT))
+                        && !Files.isRegularFile(folder.resolve(OutputNames.PUBLISHING))
                         && (!Files.isDirectory(folder.resolve(OutputNames.REVIEW))
                                 || new WaitingObjects(DiskFiles.FAST, root).count() == 0))
                 .isPresent()) {

@@ -17,6 +17,7 @@ import io.flowcut.activities.video.arena.ArenaRegions;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.UnusedRows;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -34,10 +35,12 @@ import java.util.stream.Stream;
 /**
  * Turns inputs into the request of a labelling. Its manifest, prompts and classes go to the store.
  *
+ * @param worker how this process works
  * @param attributes whether the service knows our search attributes
  * @param notes is told what was read of the prompts
  */
-public record Preparation(Storage storage, boolean attributes, StepProgress progress, Consumer<String> notes) {
+public record Preparation(
+        Storage storage, FlowCutConfig worker, boolean attributes, StepProgress progress, Consumer<String> notes) {
     /** A list may give each of its videos other prompts. */
     private static final int NOTED = 10;
 
@@ -51,30 +54,50 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
             List<String> named, String name, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
         KnownVideos known = new StoredLabels(storage).videos(folder);
-        Inputs inputs = resolve(named, config, known);
-        Found found = withPrompts(inputs, config);
-        DatasetRequest request = request(name, found.videos(), inputs.unused(), config, output);
-        check.accept(request);
-        LayoutAdvice.of(found.videos(), config.dataset(), storage.files()).ifPresent(notes);
+        Listed listed = list(named, name, config, output, known);
+        check.accept(listed.request());
+        LayoutAdvice.of(listed.found().videos(), listed.request().config().dataset(), storage.files())
+                .ifPresent(notes);
         known.write(storage.files(), folder);
-        found.keepSummaries(storage.files(), folder);
-        return request;
+        listed.found().keepSummaries(storage.files(), folder);
+        return listed.request();
     }
 
     /** Writes to the store again what {@link #request} wrote there for the same inputs, and nothing to the output folder. */
     public void restore(List<String> inputs, PipelineConfig config, String output) {
-        KnownVideos known = new StoredLabels(storage).videos(Location.of(output));
-        Inputs found = resolve(inputs, config, known);
-        request("", withPrompts(found, config).videos(), found.unused(), config, output);
+        list(inputs, "", config, output, new StoredLabels(storage).videos(Location.of(output)));
+    }
+
+    private record Listed(Found found, DatasetRequest request) {}
+
+    private Listed list(List<String> named, String name, PipelineConfig config, String output, KnownVideos known) {
+        Optional<AppendTarget> target = Optional.of(Location.of(RunManifest.published(output)))
+                .filter(folder -> config.dataset().append())
+                .map(folder -> new AppendTarget(storage, folder));
+        target.ifPresent(collection -> collection.reserveIds(known));
+        Inputs inputs = resolve(named, config, known);
+        Found found = withPrompts(inputs, config);
+        PipelineConfig settings = JobClasses.read(config, storage);
+        List<VideoSource> videos = found.videos();
+        if (target.isPresent()) {
+            settings = target.get().fit(settings);
+            videos = target.get().lacking(videos, settings);
+        }
+        return new Listed(found, stored(name, videos, inputs.unused(), settings, output));
     }
 
     /** The request for videos that were found. */
     DatasetRequest request(
             String name, List<VideoSource> found, UnusedRows unused, PipelineConfig config, String output) {
+        return stored(name, found, unused, JobClasses.read(config, storage), output);
+    }
+
+    /** @param config with the definitions of its classes */
+    private DatasetRequest stored(
+            String name, List<VideoSource> found, UnusedRows unused, PipelineConfig config, String output) {
         // Faulty rows come first, so that a job with too many of them fails at once.
         List<VideoSource> videos =
                 Stream.concat(unused.faulty().stream(), found.stream()).toList();
-        PipelineConfig withClasses = JobClasses.read(config, storage);
         try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
             videos.forEach(video -> sink.write(Json.line(video)));
             boolean newer = AddedFields.inUse(videos);
@@ -82,7 +105,7 @@ public record Preparation(Storage storage, boolean attributes, StepProgress prog
                     name,
                     sink.commit(),
                     videos.size(),
-                    withClasses,
+                    config,
                     output,
                     attributes,
                     Optional.empty(),

@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.UnusedRows;
@@ -15,7 +16,6 @@ import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.video.VideoSource;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,11 +58,19 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         return stage(
                 given,
                 () -> preparation.request(
-                        asked.inputs(), name(), resolved, output().uri(), found -> admit.accept(ids(given, found))));
+                        asked.inputs(),
+                        name(),
+                        asAsked(resolved),
+                        output().uri(),
+                        found -> admit.accept(ids(given, found))));
+    }
+
+    private PipelineConfig asAsked(PipelineConfig settings) {
+        return asked.append() ? settings.appending() : settings;
     }
 
     private void requireOwnOutput(List<DatasetRequest> same) {
-        if (!asked.replace()) {
+        if (!asked.replace() && !asked.append()) {
             output().requireOwn(preparation.storage(), same);
         }
     }
@@ -96,6 +104,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     private OpenedLabels stage(PipelineConfig given, Supplier<DatasetRequest> find) {
         long started = System.currentTimeMillis();
         preparation.storage().check(output().place());
+        Publication.finish(output().place(), preparation.storage(), preparation.worker(), preparation.progress());
         DatasetRequest found = find.get();
         List<String> ids = ids(given, found).all().stream()
                 .map(WorkflowIds::dataset)
@@ -122,7 +131,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     }
 
     private LabellingIds ids(PipelineConfig given, DatasetRequest found) {
-        return new LabellingIds(asked.inputs(), given, found);
+        return new LabellingIds(asked.inputs(), asAsked(given), found);
     }
 
     private String name() {
@@ -136,21 +145,8 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */
     public static LabelJob.Labelled publish(
             StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
-        OpenedLabels opened = labels.opened();
-        DatasetRequest request = opened.request();
-        try (RunFolder folder = RunFolder.openForStep(opened.output(), config.storage());
-                RunFolder.Staging staging = folder.stage(storage, progress)) {
-            staging.keep(Location.of(request.output()).name());
-            JobOutput.of(opened.output()).mark(storage.files(), opened.job(), opened.aliases());
-            staging.publish(labels.result());
-            if (Location.of(request.output()).name().equals(STAGE)
-                    && config.storage().uri().isBlank()
-                    && !request.config().prompts().learn()) {
-                // Only the worker inside flowcut self-train gets a request without a shared store.
-                storage.files().write(folder.root().resolve(OutputNames.STORE_ABOVE), out -> {});
-            }
-            return new SummaryWriter(staging, request, config)
-                    .write(labels.result(), Instant.ofEpochMilli(opened.startedMillis()), Instant.now());
+        try (RunFolder folder = RunFolder.openForStep(labels.opened().output(), config.storage())) {
+            return new Publication(labels, storage, config).process(folder, progress);
         }
     }
 
@@ -166,6 +162,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
             try (RunFolder locked = RunFolder.openForStep(opened.output(), config.storage())) {
                 // Without this file, no later attempt takes the masks that are left for all of them.
                 storage.files().delete(new PackedFolder(storage.files(), staging).labelFile());
+                storage.files().deleteAll(StagedChanges.folder(staging));
                 storage.files().deleteAll(staging);
             }
         }

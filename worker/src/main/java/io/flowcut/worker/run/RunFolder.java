@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.WrittenMasks;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.activities.video.input.KnownVideos;
@@ -30,6 +31,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -117,12 +119,14 @@ final class RunFolder implements AutoCloseable {
 
     /** Opens the folder for a step of the job that owns it. */
     static RunFolder openForStep(String out, StorageConfig config) {
+        Optional.ofNullable(LENT.get(root(out))).ifPresent(lent -> lent.borrowed = true);
+        return openBeforeSteps(out, config);
+    }
+
+    /** Opens the folder for a command that may hold its lock already. */
+    static RunFolder openBeforeSteps(String out, StorageConfig config) {
         RunFolder lent = LENT.get(root(out));
-        if (lent == null) {
-            return open(out, config);
-        }
-        lent.borrowed = true;
-        return new RunFolder(lent.root, lent.local, () -> {});
+        return lent == null ? open(out, config) : new RunFolder(lent.root, lent.local, () -> {});
     }
 
     /** Where the outputs lie. */
@@ -194,6 +198,7 @@ final class RunFolder implements AutoCloseable {
         private final Location all = root.resolve(OutputNames.STAGING);
         private Location place = all.resolve(TEMPORARY + UUID.randomUUID());
         private final Map<String, String> digests = new HashMap<>();
+        private Optional<StagedChanges> changes = Optional.empty();
         private boolean kept;
 
         private Staging(Storage storage, StepProgress progress) {
@@ -240,6 +245,22 @@ final class RunFolder implements AutoCloseable {
         void keep(String name) {
             place = all.resolve(name);
             kept = true;
+            changes = StagedChanges.find(files, place);
+            if (changes.isPresent() && (isStaged(OutputNames.ANNOTATIONS) || isStaged(OutputNames.PACKED))) {
+                // A later attempt has staged complete labels.
+                files.deleteAll(StagedChanges.folder(place));
+                changes = Optional.empty();
+            }
+        }
+
+        /** Present where the staged labels build on the published ones. */
+        Optional<StagedChanges> changes() {
+            return changes;
+        }
+
+        /** The folder that has the staged annotations.json or packed.json. */
+        private Location labels() {
+            return changes.isPresent() ? StagedChanges.folder(place) : place;
         }
 
         /** Stages the outputs that lie in another folder. */
@@ -275,9 +296,18 @@ final class RunFolder implements AutoCloseable {
          * @throws FlowCutException of type Storage unless the published files are those of the result
          */
         void publish(DatasetResult result) {
-            Set<String> labelled = isStaged(OutputNames.ANNOTATIONS) ? videosBesideForeignMasks() : Set.of();
-            if (labelled.isEmpty()) {
-                publish(List.of(OutputNames.MASKS), result);
+            Optional<List<String>> removed = changes.flatMap(StagedChanges::removedMasks);
+            Set<String> labelled = removed.isEmpty() && areLabelsStaged(OutputNames.ANNOTATIONS)
+                    ? videosBesideForeignMasks()
+                    : Set.of();
+            if (removed.isPresent()) {
+                Set<String> staged = new TreeSet<>();
+                files.list(
+                        place.resolve(OutputNames.MASKS),
+                        folder -> staged.add(folder.location().name()));
+                publish(masksOf(staged), masksOf(removed.get()), result);
+            } else if (labelled.isEmpty()) {
+                publish(List.of(OutputNames.MASKS), List.of(), result);
             } else {
                 Set<String> now = Streams.stream(new Outcomes(storage.artifacts()).labelled(result.outcomes()))
                         .map(VideoResult::videoId)
@@ -300,19 +330,15 @@ final class RunFolder implements AutoCloseable {
                     .orElse(Set.of());
         }
 
-        private static List<String> masksOf(Set<String> videos) {
+        static List<String> masksOf(Collection<String> videos) {
             return videos.stream().map(id -> OutputNames.MASKS + "/" + id).toList();
         }
 
-        /** The same where only some folders of masks are staged. */
-        void publish(List<String> masks, DatasetResult result) {
-            publish(masks, List.of(), result);
-        }
-
-        private void publish(List<String> masks, List<String> outdated, DatasetResult result) {
+        /** The same where only some folders of masks are staged, and some others are to go. */
+        void publish(List<String> masks, List<String> outdated, DatasetResult result) {
             // annotations.json leaves the staging folder last, and nothing else there is deleted before: without it,
             // all is at its place.
-            if (isStaged(OutputNames.ANNOTATIONS)) {
+            if (areLabelsStaged(OutputNames.ANNOTATIONS)) {
                 checkRoomForSummary();
                 files.delete(root.resolve(OutputNames.SUMMARY));
                 Moves moves = new Moves(progress);
@@ -322,10 +348,11 @@ final class RunFolder implements AutoCloseable {
                     files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
                 }
                 packed.remove();
-                files.move(place.resolve(OutputNames.ANNOTATIONS), root.resolve(OutputNames.ANNOTATIONS));
-            } else if (isStaged(OutputNames.PACKED)) {
+                files.move(labels().resolve(OutputNames.ANNOTATIONS), root.resolve(OutputNames.ANNOTATIONS));
+            } else if (areLabelsStaged(OutputNames.PACKED)) {
                 checkRoomForSummary();
-                packed.publish(new PackedFolder(files, place), new Moves(progress)::moved);
+                packed.publish(
+                        new PackedFolder(files, place), new PackedFolder(files, labels()), new Moves(progress)::moved);
             }
             verify(result);
             kept = false;
@@ -340,6 +367,10 @@ final class RunFolder implements AutoCloseable {
             if (local.toFile().getTotalSpace() > 0 && local.toFile().getUsableSpace() < 2 * earlier) {
                 throw FlowCutException.storage(local, "no space left on the disk for the report", null);
             }
+        }
+
+        private boolean areLabelsStaged(String file) {
+            return files.isFile(labels().resolve(file));
         }
 
         private boolean isStaged(String file) {

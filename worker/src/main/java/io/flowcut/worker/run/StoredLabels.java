@@ -86,13 +86,13 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
 
     /** Compares the metrics of every video: the times that steps took are hardly ever the same in two runs. */
     private boolean hasVideos(RunManifest run, JsonNode summary) {
-        ArtifactRef corrected = run.references().get(run.references().size() - 1);
+        ArtifactRef corrected = run.corrected();
         try {
             Iterator<VideoResult> videos =
                     new Outcomes(store).labelled(corrected).iterator();
             for (JsonNode video : summary.path("videos")) {
                 if (!videos.hasNext()
-                        || !metrics(Json.COMPACT.valueToTree(SummaryWriter.video(videos.next(), null, List.of())))
+                        || !metrics(Json.COMPACT.valueToTree(SummaryWriter.video(videos.next(), null, List.of(), null)))
                                 .equals(metrics(video))) {
                     return false;
                 }

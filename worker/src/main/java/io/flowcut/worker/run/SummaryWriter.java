@@ -9,7 +9,6 @@ import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CompleteFrames;
@@ -19,17 +18,21 @@ import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.CollectionChanges;
+import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.RecordedOrigin;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.BuildInfo;
-import io.flowcut.worker.report.DoubtRanking;
 import io.flowcut.worker.report.HtmlReport;
+import io.flowcut.worker.report.ReportedVideos;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.report.RunSummary.Digests;
 import io.flowcut.worker.report.RunSummary.Model;
@@ -39,6 +42,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Provenance;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
@@ -48,15 +52,16 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,16 +119,28 @@ final class SummaryWriter {
     /** Writes the report, and then run.json. */
     LabelJob.Labelled write(DatasetResult result, Instant started, Instant ended) {
         RunSummary summary = build(result, started, ended);
+        boolean appended = summary.appended() != null;
+        if (appended) {
+            // The readers of a collection need not wait for the report. Programs may take the run.json of another
+            // output for the end of its job.
+            writeWithoutReport(result, summary);
+        }
         ArtifactStore store = storage.artifacts();
         CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
         StepProgress images = outputs.progress().tally("images in the report");
-        Function<VideoInfo, FrameSource> frames =
-                video -> new CountedFrames(WorkingFrames.toReduce(video, storage, HtmlReport.SIDE), images);
+        Function<VideoInfo, FrameSource> frames = video -> new CountedFrames(
+                WorkingFrames.toReduce(new VideoProber(storage).readable(video), storage, HtmlReport.SIDE), images);
         new HtmlReport(frames, checked::of, outputs.progress())
-                .write(outputs.folder().local(), summary, new Outcomes(store).labelled(result.outcomes()), store);
+                .write(
+                        outputs.folder().local(),
+                        summary,
+                        ReportedVideos.of(new Outcomes(store).labelled(result.outcomes()), store),
+                        store);
         upload(OutputNames.REPORT);
         upload(OutputNames.PREVIEW);
-        writeWithoutReport(result, summary);
+        if (!appended) {
+            writeWithoutReport(result, summary);
+        }
         // Videos are read from the store, which will be closed.
         return new LabelJob.Labelled(
                 summary.listing(1), folder.resolve(OutputNames.REPORT).toString(), folder, Optional.empty());
@@ -131,13 +148,15 @@ final class SummaryWriter {
 
     /** Writes run.json alone, and which run in the store the labels are of; the report takes longer than the labels. */
     void writeWithoutReport(DatasetResult result, RunSummary summary) {
-        new StoredLabels(storage)
-                .inStore(folder, run -> run.digest().equals(result.digest()))
-                .ifPresent(run -> write(OutputNames.RUN, out -> out.write(run.json())));
+        manifest(result).ifPresent(run -> write(OutputNames.RUN, out -> out.write(run.json())));
         write(OutputNames.SUMMARY, out -> {
             JSON.writeValue(out, summary);
             out.write('\n');
         });
+    }
+
+    private Optional<RunManifest> manifest(DatasetResult result) {
+        return new StoredLabels(storage).inStore(folder, run -> run.digest().equals(result.digest()));
     }
 
     private void write(String file, Content content) {
@@ -158,13 +177,16 @@ final class SummaryWriter {
         WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
-        boolean prompted = Streams.stream(labelled)
-                .anyMatch(video -> video.info().source().prompts().isPresent());
-        Function<VideoInfo, List<FrameRange>> completeFrames =
-                info -> waiting.complete(info.digest(), FrameRanges.with(complete.of(info), givenCompletely(info)));
+        Optional<RunManifest> run = manifest(result);
+        CollectionChanges changes = run.map(RunManifest::changes).orElse(CollectionChanges.NONE);
+        String startedAt = started.truncatedTo(ChronoUnit.SECONDS).toString();
+        BiFunction<VideoResult, Coverage, List<FrameRange>> completeFrames = (video, seen) -> waiting.complete(
+                video.info().digest(), FrameRanges.with(complete.of(video.info(), seen), givenCompletely(video)));
         VideoDetails details = VideoDetails.of(result.outcomes(), completeFrames, store, outputs.progress());
-        Function<VideoResult, Video> described = video -> video(video, details.ignored(video), details.complete(video));
-        DoubtRanking doubts = rank(labelled, details);
+        Function<VideoResult, Video> described = video ->
+                video(video, details.ignored(video), details.complete(video), origin(video, changes, startedAt));
+        Provenance methods = Provenance.of(changes.labelledByOr(labelledBy));
+        boolean prompted = details.hasPrompts();
         int failed = result.failedVideos();
         Counts counts = new Counts(
                 result.videos() - failed, failed, result.frames(), result.masks(), result.tracks(), result.segments());
@@ -172,22 +194,23 @@ final class SummaryWriter {
                 RunSummary.FORMAT_VERSION,
                 name,
                 failed == 0 ? "done" : "doneWithSkippedVideos",
-                prompted ? Provenance.of(labelledBy).withPrompts().toString() : labelledBy,
+                (prompted ? methods.withPrompts() : methods).toString(),
                 BuildInfo.versions(),
-                started.truncatedTo(ChronoUnit.SECONDS).toString(),
+                startedAt,
                 seconds,
-                result.frames() / Math.max(seconds, 1e-3),
+                details.newFrames() / Math.max(seconds, 1e-3),
                 counts,
+                changes.appended(),
                 result.classes().orElse(null),
                 prompted ? prompts() : null,
                 promptsPath,
-                estimate(result).orElse(null),
-                digests(result, labelled),
+                run.flatMap(this::estimate).orElse(null),
+                digests(result, details.inputs()),
                 models(result.stats()),
                 withRest(steps(result.stats()), seconds),
                 GpuUse.of(result.stats(), config.pipeline()),
-                warnings(result, labelled, doubts),
-                doubts,
+                warnings(result, changes, details),
+                details.doubts(),
                 failures(result),
                 duplicateRows,
                 () -> Streams.stream(labelled).map(described).iterator(),
@@ -204,21 +227,12 @@ final class SummaryWriter {
                         .toList();
     }
 
-    private static DoubtRanking rank(Iterable<VideoResult> labelled, VideoDetails details) {
-        DoubtRanking ranking = DoubtRanking.NONE;
-        for (VideoResult video : labelled) {
-            VideoInfo info = video.info();
-            if (!info.doubts().isEmpty()) {
-                ranking = ranking.with(video.videoId(), Doubts.outside(info, details.complete(video)));
-            }
-        }
-        return ranking;
-    }
-
-    private List<FrameRange> givenCompletely(VideoInfo video) {
+    private List<FrameRange> givenCompletely(VideoResult video) {
         PipelineConfig pipeline = config.pipeline();
-        return pipeline.method().labelsGivenFramesAlone() && !pipeline.prompts().addMissing()
-                ? Proposers.completeFrames(video, storage.artifacts(), outputs.progress())
+        return video.kept().isEmpty()
+                        && pipeline.method().labelsGivenFramesAlone()
+                        && !pipeline.prompts().addMissing()
+                ? Proposers.completeFrames(video.info(), storage.artifacts(), outputs.progress())
                 : List.of();
     }
 
@@ -234,28 +248,22 @@ final class SummaryWriter {
     }
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
-    private Optional<Estimate> estimate(DatasetResult result) {
-        return RunManifest.find(storage.artifacts(), folder.uri())
-                .filter(run -> run.digest().equals(result.digest()))
-                .map(new StoredLabels(storage)::found)
-                .flatMap(found -> Sample.read(storage.files(), folder, found))
+    private Optional<Estimate> estimate(RunManifest run) {
+        return Sample.read(storage.files(), folder, new StoredLabels(storage).found(run))
                 .flatMap(Sample::estimate);
     }
 
-    /** Those of the videos, whether the run found next to nothing, and last the doubts. */
-    private List<String> warnings(DatasetResult result, Iterable<VideoResult> labelled, DoubtRanking doubts) {
-        List<String> warnings = new ArrayList<>(result.warnings());
+    /** Those about the collection, those of the videos, whether the run found next to nothing, and last the doubts. */
+    private List<String> warnings(DatasetResult result, CollectionChanges changes, VideoDetails details) {
+        List<String> warnings = new ArrayList<>(changes.warnings());
+        warnings.addAll(result.warnings());
         // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
-        if (!config.pipeline().method().labelsGivenFramesAlone() && 2 * result.masks() < result.frames()) {
-            long idle = Streams.stream(labelled)
-                    .mapToLong(video -> video.info().footage().idleFrames())
-                    .sum();
-            if (2 * result.masks() < result.frames() - idle) {
-                String counts = result.masks() + " masks in " + result.frames() + " frames";
-                warnings.add("most frames have no mask (" + counts + "); " + likelyCause(result));
-            }
+        if (!config.pipeline().method().labelsGivenFramesAlone()
+                && 2 * result.masks() < result.frames() - details.idleFrames()) {
+            String counts = result.masks() + " masks in " + result.frames() + " frames";
+            warnings.add("most frames have no mask (" + counts + "); " + likelyCause(result));
         }
-        warnings.addAll(doubts.warnings());
+        warnings.addAll(details.doubts().warnings());
         return warnings;
     }
 
@@ -277,7 +285,25 @@ final class SummaryWriter {
                 : "objects hardly move, are very small, or are seen too briefly; try --region around them, --count for a fixed camera, --detector or --prompts";
     }
 
-    static Video video(VideoResult result, @Nullable Rle ignored, List<FrameRange> complete) {
+    /** Null where the run's own settings tell it, since commands up to 0.6.0 refuse a run.json with further fields. */
+    private @Nullable RecordedOrigin origin(VideoResult video, CollectionChanges changes, String startedAt) {
+        VideoOrigin origin = video.origin().orElse(null);
+        if (origin == null) {
+            return null;
+        }
+        boolean asTheRun = changes.appended() == null
+                && (video.kept().isEmpty()
+                        || origin.settings().equals(VideoOrigin.changed(Settings.values(config.pipeline()))));
+        return asTheRun
+                ? null
+                : new RecordedOrigin(
+                        origin.labelledBy(),
+                        video.kept().map(VideoOrigin.Kept::startedAt).orElse(startedAt),
+                        origin.settings());
+    }
+
+    static Video video(
+            VideoResult result, @Nullable Rle ignored, List<FrameRange> complete, @Nullable RecordedOrigin origin) {
         VideoInfo info = result.info();
         List<Doubt> doubts = Doubts.outside(info, complete);
         return new Video(
@@ -299,7 +325,8 @@ final class SummaryWriter {
                 complete,
                 Stream.concat(info.warnings().stream(), doubts.stream().map(Doubt::warning))
                         .toList(),
-                doubts);
+                doubts,
+                origin);
     }
 
     private static List<Model> models(List<StepStats> stats) {
@@ -329,11 +356,9 @@ final class SummaryWriter {
                 .toList();
     }
 
-    private Digests digests(DatasetResult result, Iterable<VideoResult> labelled) {
-        Sha256 inputs = new Sha256();
-        labelled.forEach(video -> inputs.bytes(video.info().digest().getBytes(StandardCharsets.US_ASCII)));
+    private Digests digests(DatasetResult result, String inputs) {
         String annotations = outputs.digest(OutputNames.ANNOTATIONS);
-        return new Digests(inputs.hex(), annotations, outputs.digest(OutputNames.SEGMENTS), result.digest());
+        return new Digests(inputs, annotations, outputs.digest(OutputNames.SEGMENTS), result.digest());
     }
 
     private static final class CountedFrames implements FrameSource {

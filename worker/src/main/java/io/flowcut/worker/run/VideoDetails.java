@@ -4,50 +4,107 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.worker.report.DoubtRanking;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What run.json says of each video beyond its outcome. That may take a request for each, so it is collected in one pass. */
+/** What run.json says of the videos beyond their outcomes. That may take a request for each, so it is collected in one pass. */
 final class VideoDetails {
     /** By the ids of the videos that have any. They are deflated, since each of 100,000 videos may have a region. */
     private final Map<String, byte[]> ignored = new HashMap<>();
 
     private final Map<String, List<FrameRange>> complete = new HashMap<>();
 
+    private final Sha256 contents = new Sha256();
+    private DoubtRanking doubts = DoubtRanking.NONE;
+    private boolean prompts;
+    private long newFrames;
+    private long idleFrames;
+
     private VideoDetails() {}
 
     static VideoDetails of(
             ArtifactRef outcomes,
-            Function<VideoInfo, List<FrameRange>> completeFrames,
+            BiFunction<VideoResult, Coverage, List<FrameRange>> completeFrames,
             ArtifactStore store,
             StepProgress progress) {
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(outcomes);
         StepProgress described = progress.tally("videos described");
         VideoDetails all = new VideoDetails();
-        for (VideoResult video : Outcomes.prefetched(store, labelled, one -> Coverage.reads(one.info()))) {
-            all.add(video.videoId(), Coverage.of(video.info(), store).ignored(), completeFrames.apply(video.info()));
+        for (VideoResult video : Outcomes.prefetched(store, labelled, VideoDetails::reads)) {
+            Coverage seen = recorded(video).orElseGet(() -> Coverage.of(video.info(), store));
+            all.add(video, seen.ignored(), completeFrames.apply(video, seen));
             described.finished(0);
         }
         return all;
     }
 
-    private void add(String id, @Nullable Rle pixels, List<FrameRange> frames) {
+    private static List<ArtifactRef> reads(VideoResult video) {
+        return video.kept().flatMap(VideoOrigin.Kept::ignored).isPresent() ? List.of() : Coverage.reads(video.info());
+    }
+
+    /** That of a kept video, which takes no request. */
+    private static Optional<Coverage> recorded(VideoResult video) {
+        VideoInfo info = video.info();
+        return video.kept()
+                .flatMap(VideoOrigin.Kept::ignored)
+                .map(runs -> new Coverage(
+                        info.labelled(), runs.isEmpty() ? null : Rle.parse(info.width(), info.height(), runs)));
+    }
+
+    private void add(VideoResult video, @Nullable Rle pixels, List<FrameRange> frames) {
+        String id = video.videoId();
+        VideoInfo info = video.info();
+        contents.bytes(info.digest().getBytes(StandardCharsets.US_ASCII));
+        prompts |= info.source().prompts().isPresent();
+        newFrames += video.kept().isEmpty() ? info.labelled().count() : 0;
+        idleFrames += info.footage().idleFrames();
+        if (!info.doubts().isEmpty()) {
+            doubts = doubts.with(id, Doubts.outside(info, frames));
+        }
         if (pixels != null) {
             ignored.put(id, Deflated.encode(Deflated.FAST, out -> out.write(Json.bytes(pixels))));
         }
         if (!frames.isEmpty()) {
             complete.put(id, frames);
         }
+    }
+
+    /** The digest over the contents of all videos; to be called once. */
+    String inputs() {
+        return contents.hex();
+    }
+
+    DoubtRanking doubts() {
+        return doubts;
+    }
+
+    boolean hasPrompts() {
+        return prompts;
+    }
+
+    /** Those that the last job has labelled. */
+    long newFrames() {
+        return newFrames;
+    }
+
+    long idleFrames() {
+        return idleFrames;
     }
 
     /** As {@link Coverage#ignored}. */

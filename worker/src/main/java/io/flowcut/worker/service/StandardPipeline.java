@@ -113,7 +113,7 @@ public class StandardPipeline implements Pipeline {
                 new ChunkActivitiesImpl(host, networks),
                 new VideoActivitiesImpl(new VideoProber(storage), host, networks),
                 new ClassActivitiesImpl(store, videos, encoders),
-                new DatasetActivitiesImpl(store, FrameNames.fromSource(videos), storage.files()),
+                new DatasetActivitiesImpl(store, FrameNames.stored(store), storage.files()),
                 new AssemblyActivitiesImpl(storage),
                 new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));

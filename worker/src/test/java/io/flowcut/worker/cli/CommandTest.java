@@ -10,6 +10,7 @@ import io.flowcut.activities.testing.TestData;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,12 +30,15 @@ abstract class CommandTest {
     Map<String, String> environment = Map.of();
     Pipeline pipeline = new StandardPipeline(Map.of());
 
+    /** What a person types, where there is one. */
+    Optional<BufferedReader> keyboard = Optional.empty();
+
     @TempDir
     Path folder;
 
     /** The exit code of a command line. */
     final int run(String... arguments) {
-        Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false);
+        Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false, keyboard);
         return new FlowCut(terminal, environment, pipeline).run(arguments);
     }
 

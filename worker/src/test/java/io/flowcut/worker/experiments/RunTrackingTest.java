@@ -45,6 +45,7 @@ public class RunTrackingTest {
             null,
             null,
             null,
+            null,
             new RunSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
             List.of(new RunSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
             List.of(new RunSummary.Step("flow", 40, 0, 3.5)),

@@ -130,7 +130,8 @@ class HtmlReportTest {
                         null,
                         List.of(),
                         List.of(),
-                        List.of()))
+                        List.of(),
+                        null))
                 .toList();
         String digest = "0".repeat(64);
         return new RunSummary(
@@ -143,6 +144,7 @@ class HtmlReportTest {
                 12.5,
                 3.2,
                 new Counts(videos.size(), 1, 40, 40, 1, 0),
+                null,
                 null,
                 null,
                 null,

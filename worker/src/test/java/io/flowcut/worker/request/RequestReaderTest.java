@@ -37,7 +37,7 @@ class RequestReaderTest {
                 "{\"inputs\": [], \"output\": \"/labels\"} | inputs: is missing",
                 "{\"inputs\": [\"/a\"], \"output\": \" \"} | output: is missing",
                 "{\"inputs\": [\"/a\"], \"output\": \"/b\", \"setings\": {}}"
-                        + " | setings: unknown; a request may have inputs, name, output, replace, settings",
+                        + " | setings: unknown; a request may have append, inputs, name, output, replace, settings",
                 "{\"inputs\": [{}], \"output\": \"/b\"} | inputs: not of the right kind",
                 "[1] | request: not of the right kind",
                 "\"/a.mp4\" | request: not of the right kind"

@@ -101,7 +101,7 @@ class ReviewBenchmark {
             ArtifactRef found = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
             try (CorrectedOutput.Writer writer = output.lock()) {
                 CorrectedOutput.Start start =
-                        new CorrectedOutput.Start(output.start().summary(), found);
+                        new CorrectedOutput.Start(output.start().summary(), found, List.of());
                 writer.publish(start, output.corrections(start), video -> true);
             }
         }

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
@@ -84,6 +86,23 @@ class ReviewServerTest {
         String zip = folder.resolve("tracks.zip").toString();
         succeed("export", out.toString(), "--format", "cvat", "--video", SECOND, "--out", zip);
         assertThat(succeed("import", zip, "--into", out.toString()).out()).contains("nothing was changed");
+    }
+
+    @Test
+    void anExpiredVideoIsShownInGreyAndNamedAndItsTracksCanStillBeDeleted() throws Exception {
+        DiskFiles.FAST.deleteAll(Location.of(out.resolve("frames/" + FIRST)));
+
+        try (Reviewed review = serve()) {
+            JsonNode frame = Reviewed.json(review.get("api/frame?video=" + FIRST + "&frame=0"));
+            assertThat(frame.at("/frame/masks")).hasSize(2);
+            assertThat(review.state().get("problems").toString())
+                    .contains("shown in grey", FIRST)
+                    .doesNotContain(SECOND);
+            review.edit(new Edit.Delete(), FIRST, 1);
+        }
+
+        assertThat(tracks(annotations, FIRST)).containsOnlyKeys(2);
+        assertThat(out.resolve("report.html")).content().contains("shown in grey: " + FIRST);
     }
 
     @Test
@@ -256,14 +275,13 @@ class ReviewServerTest {
 
     @Test
     void editsStaySavedWhileTheLabelsCannotBeWrittenAndAnExportFinishesThem() throws Exception {
-        Path frames = out.resolve("frames");
-        Files.move(frames.resolve(SECOND), folder.resolve("away"));
+        Path obstacle = Files.writeString(out.resolve(OutputNames.STAGING), "a file in the place of the folder");
         Reviewed review = serve();
         review.edit(new Edit.Delete(), FIRST, 1);
-        assertThatThrownBy(review::close).hasMessageContaining(SECOND);
+        assertThatThrownBy(review::close).hasMessageContaining(OutputNames.STAGING);
         assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1, 2);
 
-        Files.move(folder.resolve("away"), frames.resolve(SECOND));
+        Files.delete(obstacle);
         Path export = folder.resolve("export.json");
         succeed("export", out.toString(), "--format", "ytvis", "--out", export.toString());
 

@@ -18,7 +18,6 @@ import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.LocalStorage;
-import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -118,7 +117,7 @@ class LargeResultTest {
         try (Storage storage = new LocalStorage(new FileArtifactStore(folder.resolve("store")));
                 RunFolder run = RunFolder.open(out.toString(), config.storage());
                 RunFolder.Staging staging = run.stage(storage)) {
-            Preparation preparation = new Preparation(storage, false, done -> {}, note -> {});
+            Preparation preparation = new Preparation(storage, FlowCutConfig.DEFAULT, false, done -> {}, note -> {});
             DatasetRequest request = measure(
                     "listing",
                     () -> preparation.request(job.inputs(), job.name(), config.pipeline(), staging.uri(), any -> {}));
@@ -141,7 +140,7 @@ class LargeResultTest {
     }
 
     private static DatasetResult assemble(Storage storage, DatasetRequest request, ArtifactRef outcomes) {
-        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        FrameNames names = FrameNames.stored(storage.artifacts());
         try (Activities steps =
                 new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files()))) {
             return steps.stub(DatasetActivities.class)

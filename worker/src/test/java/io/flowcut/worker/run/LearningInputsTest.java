@@ -74,7 +74,7 @@ class LearningInputsTest {
         try (Storage storage = new Storage(Job.store(settings.storage(), out.toString()))) {
             LabelRequest asked =
                     new LabelRequest(inputs.stream().map(Path::toString).toList(), out.toString());
-            Preparation preparation = new Preparation(storage, false, done -> {}, notes::add);
+            Preparation preparation = new Preparation(storage, FlowCutConfig.DEFAULT, false, done -> {}, notes::add);
             LearningInputs.Found found = new LearningInputs(new RequestedLabels(asked, "run", preparation), settings)
                     .open(settings.pipeline());
             Opened opened = new Opened(found.given().request(), new ArrayList<>(), new ArrayList<>());

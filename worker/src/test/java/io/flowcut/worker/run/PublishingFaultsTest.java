@@ -30,7 +30,6 @@ import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
-import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
@@ -45,6 +44,7 @@ import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
@@ -62,9 +62,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -180,8 +182,75 @@ class PublishingFaultsTest {
         assertThat(files().containsKey(OutputNames.ANNOTATIONS)).isEqualTo(!packed);
     }
 
+    /** The job dies with its process, so there is no retry. The next command that opens the folder finds one collection or the other. */
+    @ParameterizedTest
+    @CsvSource({"files, false", "packed, false", "files, true", "packed, true"})
+    @Tag("slow")
+    @Tag("extended")
+    void aKillWhileAppendingLeavesTheOldCollectionOrTheNewOne(String layout, boolean inS3) throws Exception {
+        if (inS3) {
+            S3Server server = open(new S3Server(folder.resolve("s3")));
+            storage = open(new Storage(options(open(faults.before(server)).endpoint())));
+            direct = open(new AnyFiles(options(server.endpoint())));
+            out = Location.of("s3://" + S3Server.BUCKET + "/out");
+        } else {
+            storage = open(new Storage(options(""), StorageListener.NONE, faults::around));
+            direct = DiskFiles.FAST;
+            out = Location.of(folder.resolve("out"));
+        }
+        startActivities();
+        StagedLabels labels = stagedForAppending(layout);
+        Map<String, byte[]> before = files();
+        RequestedLabels.publish(labels, storage, CONFIG, done -> {});
+        Map<String, String> appended = published(files());
+        assertThat(LabelRun.find(direct, out).orElseThrow().videos()).hasSize(3);
+
+        Set<Map<String, String>> left = new HashSet<>();
+        boolean killed = true;
+        for (int n = 1; killed; n++) {
+            restore(before);
+            faults.failCall(n, Faults.Kind.KILLED);
+            Assertions.catchThrowable(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}));
+            killed = faults.end();
+            Publication.finish(out, storage, CONFIG, done -> {});
+            assertThat(published(files())).as("killed at call %d", n).isIn(published(before), appended);
+            left.add(published(files()));
+        }
+        assertThat(left).hasSize(2);
+    }
+
+    /** Of two published videos, one is kept and one is replaced, and a third is added. */
+    private StagedLabels stagedForAppending(String layout) {
+        labelling = CONFIG.with("dataset.layout", layout);
+        label(videos(2, 3), out);
+        labelling = labelling.with(labelling.pipeline().appending());
+        String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
+        DatasetResult result = stage(videos(3, 2).subList(1, 3), staging);
+        DatasetRequest request = new DatasetRequest(
+                "clips", result.outcomes(), 2, labelling.pipeline(), staging, false, Optional.empty(), false);
+        return new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+    }
+
+    @Test
+    void aJobThatAppendsBeginsAgainIfTheLabelsChangeBeforeItPublishes() {
+        startOnADiskWithoutFaults();
+        StagedLabels labels = stagedForAppending("packed");
+        Location summary = out.resolve(OutputNames.SUMMARY);
+        String digest = LabelRun.find(direct, out).orElseThrow().digests().dataset();
+        String edited =
+                new String(direct.read(summary).orElseThrow(), StandardCharsets.UTF_8).replace(digest, "0".repeat(64));
+        direct.write(summary, file -> file.write(edited.getBytes(StandardCharsets.UTF_8)));
+        Map<String, String> before = published(files());
+
+        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}))
+                .isInstanceOfSatisfying(
+                        FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.LOST_ARTIFACT));
+
+        assertThat(published(files())).isEqualTo(before);
+    }
+
     private void startActivities() {
-        FrameNames names = FrameNames.fromSource(video -> VideoIndex.open(video, storage));
+        FrameNames names = FrameNames.stored(storage.artifacts());
         dataset = open(new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files())))
                 .stub(DatasetActivities.class);
     }
@@ -304,6 +373,7 @@ class PublishingFaultsTest {
         try (RunFolder run = RunFolder.open(output.toString(), CONFIG.storage());
                 RunFolder.Staging staging = run.stage(storage)) {
             DatasetResult result = stage(videos, staging.uri());
+            staging.keep(Location.of(staging.uri()).name());
             staging.publish(result);
             new SummaryWriter(staging, "clips", labelling).write(result, Instant.now(), Instant.now());
         }

@@ -2,16 +2,18 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.objects.Rle;
+import com.google.common.collect.Lists;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.MakersPython;
 import io.flowcut.activities.testing.S3Server;
-import io.flowcut.activities.video.TestVideo;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,26 +45,17 @@ class S3RequestsTest {
         server.close();
     }
 
-    /** A dark square goes round on a bright ground. */
-    private static RgbImage frame(double angle) {
-        byte[] pixels = new byte[3 * 96 * 64];
-        Arrays.fill(pixels, (byte) 220);
-        Rle.full(10, 10)
-                .placed((int) (43 + 34 * Math.cos(angle)), (int) (27 + 20 * Math.sin(angle)), 96, 64)
-                .forEachPixel(i -> Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) 40));
-        return new RgbImage(96, 64, pixels);
-    }
-
     private static int requests(String name, int clips, int frames) throws Exception {
         Path videos = Files.createDirectories(server.file("videos/" + name));
         for (int i = 0; i < clips; i++) {
-            int start = i;
-            TestVideo.mpeg4("mp4", 96, 64)
-                    .showing(t -> frame(start + t / 8.0))
-                    .write(videos.resolve("clip" + i + ".mp4"), frames);
+            CameraClips.write(videos.resolve("clip" + i + ".mp4"), i, frames);
         }
+        return requestsToLabel(name, clips * frames);
+    }
+
+    private static int requestsToLabel(String name, int masks, String... options) throws Exception {
         try (FaultyProxy counter = new FaultyProxy(server.port(), 0, 0)) {
-            Outputs.Run run = Outputs.run(List.of(
+            List<String> command = Lists.newArrayList(
                     "label",
                     BUCKET + "/videos/" + name,
                     "--out",
@@ -74,8 +67,10 @@ class S3RequestsTest {
                     "--set",
                     "storage.pathStyle=true",
                     "--set",
-                    "storage.scratch=" + folder.resolve(name)));
-            assertThat(run.out()).as(run.err()).contains(clips * frames + " masks");
+                    "storage.scratch=" + folder.resolve(name));
+            command.addAll(List.of(options));
+            Outputs.Run run = Outputs.run(command);
+            assertThat(run.out()).as(run.err()).contains(masks + " masks");
             return counter.calls();
         }
     }
@@ -84,6 +79,23 @@ class S3RequestsTest {
     void aFurtherClipTakesAtMostFortyRequests() throws Exception {
         assertThat(least).isLessThanOrEqualTo(150);
         assertThat(requests("three", 3, SHORT) - least).isLessThanOrEqualTo(2 * 40);
+    }
+
+    @Test
+    void appendingAClipToAFolderOfOthersTakesLessThanTwiceTheRequestsOfThatClip() throws Exception {
+        requests("growing", 4, SHORT);
+        CameraClips.write(server.file("videos/growing/new.mp4"), 4, SHORT);
+
+        Set<FileSystem.Entry> before = parts();
+
+        assertThat(requestsToLabel("growing", 5 * SHORT, "--append")).isLessThan(2 * least);
+        assertThat(parts()).hasSize(2).containsAll(before);
+    }
+
+    private static Set<FileSystem.Entry> parts() {
+        Set<FileSystem.Entry> parts = new HashSet<>();
+        DiskFiles.FAST.walk(Location.of(server.file("growing/masks.parquet")), parts::add);
+        return parts;
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.flowcut.workflows.api;
 
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +15,28 @@ import java.util.Optional;
  * @param settings those that differ from the defaults, such as {@code matching.minTrackFrames}
  * @param name name of the dataset; empty: that of the output folder
  * @param replace whether the labels of another request in the output folder may be written over
+ * @param append whether the videos are added to those of the output folder, whichever request has labelled these
  */
 public record LabelRequest(
-        List<String> inputs, String output, Map<String, Object> settings, Optional<String> name, boolean replace) {
+        List<String> inputs,
+        String output,
+        Map<String, Object> settings,
+        Optional<String> name,
+        boolean replace,
+        @Added boolean append) {
     public LabelRequest {
         inputs = Given.list(inputs, "inputs");
         output = Given.text(output, "output");
         settings = Given.settings(settings);
+        if (replace && append) {
+            throw FlowCutException.config("append: cannot be combined with replace");
+        }
+    }
+
+    /** A request whose output holds its videos alone. */
+    public LabelRequest(
+            List<String> inputs, String output, Map<String, Object> settings, Optional<String> name, boolean replace) {
+        this(inputs, output, settings, name, replace, /* append= */ false);
     }
 
     /** A request with the default settings. */
@@ -29,6 +46,11 @@ public record LabelRequest(
 
     /** The same with other settings. */
     public LabelRequest with(Map<String, Object> others) {
-        return new LabelRequest(inputs, output, others, name, replace);
+        return new LabelRequest(inputs, output, others, name, replace, append);
+    }
+
+    /** The same, with the videos added to those of the output folder. */
+    public LabelRequest appending() {
+        return new LabelRequest(inputs, output, settings, name, /* replace= */ false, /* append= */ true);
     }
 }

@@ -9,6 +9,8 @@ import io.flowcut.workflows.upgrade.Strict;
  * How a dataset of many videos is run.
  *
  * @param pageSize videos read from the manifest at a time
+ * @param append whether the output keeps its other videos. It is no setting, but lies among them, so that a worker which would replace the output
+ *     leaves the job to a newer one
  */
 @Section("dataset")
 public record DatasetConfig(
@@ -29,7 +31,9 @@ public record DatasetConfig(
                 value =
                         "how the output is written: as JSON with a PNG for each frame (files), or as a few large Parquet files (packed); empty = files",
                 form = Settings.Form.LAYOUT)
-        String layout)
+        String layout,
+
+        @Added boolean append)
         implements Strict {
     public static final DatasetConfig DEFAULT = new DatasetConfig(2, 50, 1_000_000_000);
 
@@ -41,6 +45,11 @@ public record DatasetConfig(
     /** With the default layout. */
     public DatasetConfig(int parallelism, int pageSize, int maxFailedVideos) {
         this(parallelism, pageSize, maxFailedVideos, "");
+    }
+
+    /** Of a job that replaces its output. */
+    public DatasetConfig(int parallelism, int pageSize, int maxFailedVideos, String layout) {
+        this(parallelism, pageSize, maxFailedVideos, layout, /* append= */ false);
     }
 
     public boolean packed() {

@@ -110,6 +110,11 @@ public record PipelineConfig(
         return Settings.with(this, Map.of("fixed", other));
     }
 
+    /** The same for a job that adds its videos to those of its output. */
+    public PipelineConfig appending() {
+        return Settings.with(this, Map.of("dataset", Settings.with(dataset, Map.of("append", true))));
+    }
+
     /** What a run with these settings does. */
     public RequestedMethod method() {
         return new RequestedMethod(this);

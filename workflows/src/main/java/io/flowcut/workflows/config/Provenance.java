@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What made some labels. Outputs of every release say it as the text {@code labelledBy}, which is {@link PipelineConfig#labelledBy()}. This
@@ -57,6 +59,23 @@ public final class Provenance {
     /** The same for a run in which a list may have given single videos their prompts. */
     public Provenance withPrompts() {
         return has(Source.PROMPTS) ? this : of(PipelineConfig.PROMPTS + AND + text);
+    }
+
+    /** That of labels of which some were made in this way, and some in another. */
+    public Provenance and(Provenance other) {
+        String finders = joined(0, other);
+        String masks = joined(1, other);
+        return of(masks.isEmpty() ? finders : finders + MASKS_BY + masks);
+    }
+
+    /** The names that both have before {@link #MASKS_BY}, or after it. */
+    private String joined(int side, Provenance other) {
+        return Stream.of(text, other.text)
+                .flatMap(one -> Stream.of(one.split(MASKS_BY, 2)).skip(side).limit(1))
+                .flatMap(names -> Stream.of(names.split(AND, -1)))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(AND));
     }
 
     public boolean has(Source source) {

@@ -7,6 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.lang.reflect.RecordComponent;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -93,6 +94,21 @@ public final class Settings {
                 }
             }
         }
+    }
+
+    /** The values of all settings of a config record or of its sections, by {@code section.name}. */
+    public static Map<String, Object> values(Record config) {
+        Section section = config.getClass().getAnnotation(Section.class);
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (RecordComponent component : config.getClass().getRecordComponents()) {
+            Object value = AddedFields.value(component, config);
+            if (section == null) {
+                values.putAll(values((Record) value));
+            } else if (component.isAnnotationPresent(Setting.class)) {
+                values.put(section.value() + "." + component.getName(), value);
+            }
+        }
+        return values;
     }
 
     /** A copy of a config record in which the named components have other values. */

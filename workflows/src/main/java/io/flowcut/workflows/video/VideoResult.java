@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param shots the first frame of each shot, where shots were looked for
  * @param naming empty where tracks were not named
  * @param plan how it was labelled; empty where a release without plans has labelled it, or has stored this result
+ * @param origin empty until it is assembled into an output, and where a release up to 0.6.0 has done that
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoResult(
@@ -27,12 +28,14 @@ public record VideoResult(
         List<StepStats> stats,
         List<Integer> shots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming,
-        @Added Optional<VideoPlan> plan) {
+        @Added Optional<VideoPlan> plan,
+        @Added Optional<VideoOrigin> origin) {
     public VideoResult {
         stats = List.copyOf(stats);
         shots = List.copyOf(shots);
         naming = naming == null ? Optional.empty() : naming;
         plan = plan == null ? Optional.empty() : plan;
+        origin = origin == null ? Optional.empty() : origin;
     }
 
     /** A result without a plan. */
@@ -58,6 +61,7 @@ public record VideoResult(
                 stats,
                 shots,
                 naming,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -78,13 +82,15 @@ public record VideoResult(
                 stats,
                 shots,
                 naming,
-                plan);
+                plan,
+                origin);
     }
 
     /** The same video with other tracks, and the segments that these make. */
     public VideoResult with(
             ArtifactRef newTracks, ArtifactRef pairs, int masks, int count, int pairCount, Optional<Naming> named) {
-        return new VideoResult(info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named, plan);
+        return new VideoResult(
+                info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named, plan, origin);
     }
 
     public VideoResult withDoubts(List<Doubt> doubts) {
@@ -99,20 +105,53 @@ public record VideoResult(
                 stats,
                 shots,
                 naming,
-                plan);
+                plan,
+                origin);
+    }
+
+    public VideoResult with(VideoOrigin known) {
+        return new VideoResult(
+                info,
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                stats,
+                shots,
+                naming,
+                plan,
+                Optional.of(known));
+    }
+
+    /** Present where an output has kept it from an earlier job. */
+    public Optional<VideoOrigin.Kept> kept() {
+        return origin.flatMap(VideoOrigin::kept);
     }
 
     /** The same after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
         return new VideoResult(
-                info, chunks, tracks, segments, maskCount, trackCount, segmentCount, all, shots, naming, plan);
+                info, chunks, tracks, segments, maskCount, trackCount, segmentCount, all, shots, naming, plan, origin);
     }
 
     /** The result as it leaves its workflow: workers of any version may export and assemble it. */
     VideoResult labelledBy(Optional<VideoPlan> followed) {
         VideoInfo free = info.from(info.source().withPlanVersion(0));
         return new VideoResult(
-                free, chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, shots, naming, followed);
+                free,
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                stats,
+                shots,
+                naming,
+                followed,
+                origin);
     }
 }

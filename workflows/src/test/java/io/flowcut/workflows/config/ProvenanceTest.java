@@ -33,6 +33,17 @@ class ProvenanceTest {
     }
 
     @Test
+    void theMethodsOfACollectionAreNamedOnceEachAndKeepTheirMeaning() {
+        Provenance all = Provenance.of("flowcut, outlines by sam")
+                .and(Provenance.of("model"))
+                .and(Provenance.of("flowcut"));
+
+        assertThat(all).hasToString("flowcut and model, outlines by sam");
+        assertThat(Stream.of(Source.values()).filter(all::has))
+                .containsExactly(Source.TRAINED_MODEL, Source.MASK_NETWORK);
+    }
+
+    @Test
     void promptsAreNamedOnce() {
         assertThat(Provenance.of("flowcut").withPrompts().withPrompts()).hasToString("prompts and flowcut");
     }

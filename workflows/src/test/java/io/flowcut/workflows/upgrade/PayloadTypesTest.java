@@ -73,6 +73,7 @@ public class PayloadTypesTest {
             "AssemblyResult$Dropped.objects",
             // What run.json says of a video.
             "VideoResult.plan",
+            "VideoResult.origin",
             "VideoActivities$MatchingResult.described",
             "VideoInfo.fixedCamera",
             "VideoInfo.doubts",

@@ -92,6 +92,11 @@ public class ArtifactStore implements RecordStore {
         return folder("models").resolve(requireKey(key));
     }
 
+    /** Whether a path or URI names such a model. */
+    public boolean isModel(String place) {
+        return Location.of(place).parent().equals(folder("models"));
+    }
+
     /** Stores bytes; storing the same bytes twice is harmless. */
     public ArtifactRef put(String mediaType, byte[] content) {
         try (ArtifactSink sink = create(mediaType)) {

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,14 @@ public interface FileSystem {
      * @param folder whether it is a folder; of a folder only the stamp counts
      * @param stamp tells it from another one that takes its place; empty where nothing does
      */
-    record Entry(Location location, boolean folder, long size, Instant modified, String stamp) {}
+    record Entry(Location location, boolean folder, long size, Instant modified, String stamp) {
+        /** No listing gives it a later time. S3 tells that of a single object in whole seconds, and may be more exact in a listing. */
+        public Instant modifiedAtTheLatest() {
+            return location.path().isPresent()
+                    ? modified
+                    : modified.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        }
+    }
 
     /** Whether a call failed because the user may not read that place. */
     static boolean isDenied(FlowCutException failure) {

@@ -65,6 +65,9 @@ public final class OutputNames {
     public static final String PROMPTS = OWN + "/prompts.json";
     /** There while the labels lack corrections of an import or a review: what is needed to finish them after a failure. */
     public static final String IMPORT = OWN + "/import.json";
+    /** There while a job puts its labels in their place: what is needed to finish that after a kill. */
+    public static final String PUBLISHING = OWN + "/publishing.json";
+
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";
     /** The exported files that lie in folders below this one, a path a line. */

@@ -57,6 +57,10 @@ public final class DatasetPart implements LabelledDataset {
         }
     }
 
+    public void dropVideos(Set<String> names) {
+        originals.removeIf(video -> names.contains(video.name()));
+    }
+
     /** Gives all objects the same class. */
     public void dropClasses() {
         classes = false;

@@ -102,13 +102,14 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
             return stated(images.labelled(source));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
-            if (frameRate.isEmpty() && interval == 0) {
+            // One such video in a collection does not keep the others from being measured. Its times count as assumed.
+            if (frameRate.isEmpty() && interval == 0 && !images.wasRestored(source)) {
                 throw new FlowCutException(
                         e.type(),
                         e.getMessage() + "; its times need the video, the labels' artifacts or --frame-rate",
                         e);
             }
-            if (frameRate.isEmpty()) {
+            if (frameRate.isEmpty() && interval > 0) {
                 warn.accept("without the video and the labels' artifacts, its frames count as evenly spaced;"
                         + " --frame-rate gives another rate");
             }

@@ -17,6 +17,7 @@ import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.FrameSample;
+import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
@@ -36,6 +37,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.awt.Graphics2D;
@@ -44,10 +46,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -97,8 +101,41 @@ public final class DatasetImages {
     /** What the probe found when a video was labelled; empty where the artifacts of its labels are gone. */
     Optional<VideoInfo> recorded(SourceVideo source) {
         return Optional.ofNullable(recorded.get().get(source.videoId()))
+                .filter(video -> !wasRestored(source))
                 .map(VideoResult::info)
                 .filter(info -> info.digest().equals(source.digest()));
+    }
+
+    /** Whether the store had lost what the probe found, and has only what its labels tell. */
+    boolean wasRestored(SourceVideo source) {
+        return Optional.ofNullable(recorded.get().get(source.videoId()))
+                .flatMap(VideoResult::kept)
+                .filter(VideoOrigin.Kept::restored)
+                .isPresent();
+    }
+
+    /**
+     * The labelled videos whose frames cannot be read, since they have expired or changed.
+     *
+     * @return their names, in the order of the dataset
+     * @throws FlowCutException with the cause of the first, where that holds for all videos
+     */
+    public Set<String> missing() {
+        Map<String, FlowCutException> causes = new LinkedHashMap<>();
+        for (LabelledVideo video : dataset.videos()) {
+            try {
+                source(video).ifPresent(this::labelled);
+            } catch (FlowCutException e) {
+                if (!FramesOrGrey.isMissing(e)) {
+                    throw e;
+                }
+                causes.put(video.name(), e);
+            }
+        }
+        if (!causes.isEmpty() && causes.size() == dataset.videos().size()) {
+            throw causes.values().iterator().next();
+        }
+        return causes.keySet();
     }
 
     ArtifactStore artifacts() {

@@ -10,9 +10,11 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.SafeNames;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.BufferedImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,12 +26,16 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Crops of tracks as examples of their classes: for a person to sort, or for {@code flowcut label --examples}. */
 public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
 
     /** Tracks of a class that are written: as many as a person looks through at a glance. */
     private static final int MOST = 30;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ExampleExport.class);
 
     private record View(LabelledVideo video, long track, int category, double score, TrackMask mask) {}
 
@@ -71,7 +77,14 @@ public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
                         .filter(track -> named.contains(track.id()))
                         .flatMap(track -> views(video, track))
                         .toList();
-                cut(views, (view, crop) -> found.accept(name(view), crop));
+                try {
+                    cut(views, (view, crop) -> found.accept(name(view), crop));
+                } catch (FlowCutException e) {
+                    if (!FramesOrGrey.isMissing(e) || dataset.videos().size() == 1) {
+                        throw e;
+                    }
+                    LOG.warn("the named tracks of {} are no examples: {}", video.name(), e.getMessage());
+                }
             }
         }
     }

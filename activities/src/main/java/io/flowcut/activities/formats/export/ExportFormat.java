@@ -65,6 +65,11 @@ public enum ExportFormat {
                 || (this == coco && !target.name().endsWith(".json"));
     }
 
+    /** Whether it shows the frames, and so needs the videos. */
+    public boolean hasImages(Location target) {
+        return isTrainingFolder(target) || this == labelstudio || this == mp4 || this == examples;
+    }
+
     /** Whether it can leave frames out, so that their objects do not pass for background. */
     public boolean consistsOfFrames() {
         return unit == Unit.FRAMES;

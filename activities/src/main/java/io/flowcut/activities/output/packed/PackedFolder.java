@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,13 +44,20 @@ public record PackedFolder(FileSystem files, Location root) {
 
     /** The paths of the parts that are there, whether or not the manifest names them. */
     public Set<String> parts() {
+        return partsOlderThan(Instant.MAX);
+    }
+
+    /** Those of them that have not changed after some time. */
+    public Set<String> partsOlderThan(Instant time) {
         Set<String> paths = new ConcurrentSkipListSet<>();
         Parallel.forEach(
                 root,
                 PackedManifest.TABLES,
-                table -> files.list(
-                        root.resolve(table),
-                        file -> paths.add(table + "/" + file.location().name())));
+                table -> files.list(root.resolve(table), file -> {
+                    if (!file.modified().isAfter(time)) {
+                        paths.add(table + "/" + file.location().name());
+                    }
+                }));
         paths.removeIf(path -> !PackedManifest.isPart(path));
         return paths;
     }
@@ -67,20 +75,20 @@ public record PackedFolder(FileSystem files, Location root) {
     /**
      * Moves staged labels here. They may lack parts that are here already.
      *
+     * @param described the folder that has their manifest
      * @param moved run after each part, by any thread
      */
-    public void publish(PackedFolder staged, Runnable moved) {
+    public void publish(PackedFolder staged, PackedFolder described, Runnable moved) {
         files.delete(root.resolve(OutputNames.SUMMARY));
         Parallel.forEach(root, staged.parts(), path -> {
             files.move(staged.root.resolve(path), root.resolve(path));
             moved.run();
         });
-        requireParts(staged.manifest());
-
-        files.copy(staged.root.resolve(OutputNames.PACKED), root.resolve(OutputNames.PACKED));
+        requireParts(described.manifest());
+        files.copy(described.root.resolve(OutputNames.PACKED), root.resolve(OutputNames.PACKED));
         removeEarlierLabels();
         // It goes last, since it tells the next attempt that something is left to do.
-        files.delete(staged.root.resolve(OutputNames.PACKED));
+        files.delete(described.root.resolve(OutputNames.PACKED));
     }
 
     /** Removes the parts that the manifest does not name, and labels in the other layout. */

@@ -9,7 +9,11 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -68,6 +72,10 @@ public record PackedManifest(
         boolean isOf(String table) {
             return path.startsWith(table + "/");
         }
+
+        private String batch() {
+            return path.substring(path.indexOf('/') + 1, path.lastIndexOf('-'));
+        }
     }
 
     /** A video, with its number of rows in each table. */
@@ -87,6 +95,40 @@ public record PackedManifest(
                 default -> throw new IllegalArgumentException(table + " is no table");
             };
         }
+    }
+
+    /**
+     * Videos that share their parts.
+     *
+     * @param name begins the name of each part: its number, and a digest of its content
+     */
+    public record Batch(String name, List<Part> parts, List<Video> videos) {
+        public int number() {
+            return Integer.parseInt(name.substring(0, name.indexOf('-')));
+        }
+    }
+
+    /** In their order. Every video has frames, so the rows of that table tell where a batch ends. */
+    public List<Batch> batches() {
+        Map<String, List<Part>> byBatch = new LinkedHashMap<>();
+        parts.forEach(part ->
+                byBatch.computeIfAbsent(part.batch(), name -> new ArrayList<>()).add(part));
+        List<Batch> batches = new ArrayList<>();
+        Iterator<Video> rest = videos.iterator();
+        byBatch.forEach((name, own) -> {
+            long frames = own.stream()
+                    .filter(part -> part.isOf(OutputNames.FRAME_TABLE))
+                    .mapToLong(Part::rows)
+                    .sum();
+            List<Video> members = new ArrayList<>();
+            while (frames > 0 && rest.hasNext()) {
+                Video video = rest.next();
+                members.add(video);
+                frames -= video.frames();
+            }
+            batches.add(new Batch(name, own, members));
+        });
+        return batches;
     }
 
     static boolean isPart(String path) {

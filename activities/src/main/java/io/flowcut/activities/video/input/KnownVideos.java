@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * The ids that an output folder has given to videos. They are remembered when a video leaves the inputs, so that it has its id again when it
@@ -25,6 +26,7 @@ public final class KnownVideos {
 
     private final Map<String, String> uris = new TreeMap<>();
     private final Map<String, String> ids = new HashMap<>();
+    private BiPredicate<String, String> mayTake = (id, uri) -> true;
 
     /**
      * Reads what {@link #write} left in an output folder; empty where it left nothing.
@@ -64,6 +66,20 @@ public final class KnownVideos {
                 }
             }
         });
+    }
+
+    /**
+     * For a job that appends. Every earlier video then stays, so a new one must not get its id just by its name.
+     *
+     * @param published the ids of the videos that have labels
+     * @param isSame tells whether the video at a URI is the published one with an id
+     */
+    public void reserve(Set<String> published, BiPredicate<String, String> isSame) {
+        mayTake = (id, uri) -> published.contains(id) ? isSame.test(id, uri) : uri.equals(uris.getOrDefault(id, uri));
+    }
+
+    boolean mayTake(String id, String uri) {
+        return mayTake.test(id, uri);
     }
 
     Optional<String> id(String uri) {

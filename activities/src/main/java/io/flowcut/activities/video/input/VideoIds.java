@@ -144,9 +144,12 @@ public final class VideoIds {
         Map<String, Integer> first = new HashMap<>();
         Set<String> contested = new HashSet<>();
         for (int i = 0; i < ids.length; i++) {
-            Optional<String> id = ids[i] == null ? wanted.apply(videos.get(i)) : Optional.empty();
+            Found video = videos.get(i);
+            Optional<String> id = ids[i] == null ? wanted.apply(video) : Optional.empty();
+            id = id.filter(one -> !taken.contains(one)
+                    && ((video.chosen() && one.equals(video.name())) || known.mayTake(one, video.uri())));
             Integer other = id.isEmpty() ? null : first.putIfAbsent(id.get(), i);
-            if (other != null && !videos.get(other).uri().equals(videos.get(i).uri())) {
+            if (other != null && !videos.get(other).uri().equals(video.uri())) {
                 contested.add(id.orElseThrow());
             }
         }
@@ -159,7 +162,8 @@ public final class VideoIds {
 
     private String numbered(Found video) {
         int number = 2;
-        while (!taken.add(safe(video.name()) + "-" + number)) {
+        while (!known.mayTake(safe(video.name()) + "-" + number, video.uri())
+                || !taken.add(safe(video.name()) + "-" + number)) {
             number++;
         }
         return safe(video.name()) + "-" + number;

@@ -12,6 +12,7 @@ import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.input.Photographs;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
@@ -227,6 +228,27 @@ public record VideoProber(Storage storage, Clock clock) {
         return stack.applies() && !isImage(source, entry)
                 ? stack.giving(digest, source).asStack()
                 : source;
+    }
+
+    /**
+     * A labelled video with an index that its frames can be read by. Where the store had lost that, the video is listed again.
+     *
+     * @throws FlowCutException of type BadInput when it is then gone or has changed
+     */
+    public VideoInfo readable(VideoInfo labelled) {
+        if (!(VideoIndex.of(labelled, storage.artifacts()) instanceof VideoIndex.Folder folder
+                && folder.hasNamesAlone())) {
+            return labelled;
+        }
+        // With a range, the probe lists the other frames without decoding them.
+        VideoSource source = new VideoSource(
+                        labelled.source().videoId(), labelled.source().uri(), Optional.empty())
+                .with(FootageConfig.DEFAULT.between(0, 1));
+        VideoInfo now = probe(asLabelled(source, labelled.digest()));
+        if (!now.digest().equals(labelled.digest())) {
+            throw FlowCutException.badInput(source.uri(), "not the video that was labelled: its content changed since");
+        }
+        return now;
     }
 
     private boolean isImage(VideoSource source, FileSystem.Entry entry) {

@@ -1,0 +1,273 @@
+package io.flowcut.activities.collection;
+
+import com.google.common.collect.Iterators;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.classes.TrackClusters;
+import io.flowcut.activities.output.AppendedVideos;
+import io.flowcut.activities.output.CollectionChanges;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.ModelUse;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
+import io.flowcut.workflows.video.VideoResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Joins the videos of a job with those that its output holds. A job that appends keeps all of these, and any job keeps those that it had to skip. A skipped
+ * video that is kept has two outcomes: its labels in their place, and its failure at the end. For one use.
+ */
+public final class CollectionMerge {
+    private final ArtifactStore store;
+    private final PublishedLabels published;
+    private final PipelineConfig config;
+    private final StepProgress progress;
+    private final VideoOrigins origins;
+    private final Outcomes.Writer merged;
+
+    /** The published videos that the job has not met yet, by their ids. */
+    private final Map<String, PublishedLabels.Listed> unmet = new LinkedHashMap<>();
+
+    /** The published videos that are in the merged outcomes, by their ids. */
+    private final Map<String, Kept> kept = new LinkedHashMap<>();
+
+    private final List<FailedVideo> failures = new ArrayList<>();
+    private final List<String> overwritten = new ArrayList<>();
+    private int end;
+    private int added;
+    private int replaced;
+
+    /** @param keepsVideos whether some of the videos are of an earlier job */
+    public record Merged(ArtifactRef outcomes, CollectionChanges changes, boolean keepsVideos) {}
+
+    /** As much of a kept video as tells whether a new result is the same; there may be millions. */
+    private record Kept(int position, String digest, String labels, Set<String> models, VideoOrigin origin) {}
+
+    public CollectionMerge(
+            ArtifactStore store, PublishedLabels published, PipelineConfig config, StepProgress progress) {
+        this.store = store;
+        this.published = published;
+        this.config = config;
+        this.progress = progress;
+        origins = new VideoOrigins(config);
+        merged = new Outcomes(store).writer(Optional.empty());
+    }
+
+    /** @param ofTheJob the outcomes of the job's own videos */
+    public Merged process(ArtifactRef ofTheJob) {
+        published.videos().forEach(video -> unmet.put(video.videoId(), video));
+        if (config.dataset().append()) {
+            append(ofTheJob);
+        } else {
+            replace(ofTheJob);
+        }
+        failures.forEach(failure -> merged.put(new VideoOutcome(end++, Optional.empty(), Optional.of(failure))));
+        return new Merged(merged.flush(), changes(), !kept.isEmpty());
+    }
+
+    private void replace(ArtifactRef ofTheJob) {
+        Map<String, VideoOutcome> skipped = new LinkedHashMap<>();
+        forEach(ofTheJob, outcome -> {
+            merged.put(outcome);
+            end = outcome.position() + 1;
+            outcome.failure()
+                    .filter(failure -> unmet.containsKey(failure.videoId()))
+                    .ifPresent(failure -> skipped.put(failure.videoId(), outcome));
+            outcome.result().ifPresent(video -> {
+                added++;
+                // Another video may have taken the id of an earlier one, such as the next day's of the same camera.
+                unmet.computeIfPresent(
+                        video.videoId(), (id, earlier) -> isAnother(earlier, video.info()) ? earlier : null);
+            });
+        });
+        // A job that has labelled nothing fails, and leaves the output as it is.
+        if (added > 0 && !skipped.isEmpty()) {
+            published.keep(
+                    skipped::containsKey,
+                    video -> {
+                        VideoOutcome outcome = Objects.requireNonNull(skipped.get(video.videoId()));
+                        keep(outcome.position(), video);
+                        failures.add(outcome.failure().orElseThrow());
+                    },
+                    progress);
+        }
+    }
+
+    private static boolean isAnother(PublishedLabels.Listed earlier, VideoInfo now) {
+        return !earlier.digest().equals(now.digest())
+                && !earlier.uri().equals(now.source().uri());
+    }
+
+    private void append(ArtifactRef ofTheJob) {
+        published.requireKnown();
+        published.keep(id -> true, video -> keep(end++, video), progress);
+        Map<String, VideoOrigin> confirmed = new HashMap<>();
+        forEach(ofTheJob, outcome -> {
+            outcome.failure().ifPresent(failures::add);
+            outcome.result().ifPresent(video -> add(video, confirmed));
+        });
+        if (!confirmed.isEmpty()) {
+            for (VideoResult video : new Outcomes(store).labelled(merged.flush())) {
+                VideoOrigin origin = confirmed.get(video.videoId());
+                if (origin != null) {
+                    merged.put(Objects.requireNonNull(kept.get(video.videoId())).position(), video.with(origin));
+                }
+            }
+        }
+    }
+
+    /** @param confirmed gets the origin of a video that keeps its labels although others were found now, with the present state of its file */
+    private void add(VideoResult video, Map<String, VideoOrigin> confirmed) {
+        Kept earlier = kept.get(video.videoId());
+        if (earlier == null) {
+            added++;
+            merged.put(end++, video);
+            return;
+        }
+        VideoOrigin now = video.origin().orElseThrow();
+        VideoOrigin unchanged = now.with(earlier.origin().kept().orElseThrow());
+        boolean sameContent = earlier.digest().equals(video.info().digest());
+        boolean comparable =
+                sameContent && !earlier.origin().kept().orElseThrow().restored();
+        if (comparable
+                && earlier.labels().equals(labels(video))
+                && earlier.origin().settings().equals(now.settings())) {
+            // It may lie elsewhere now.
+            merged.put(earlier.position(), video.with(unchanged));
+        } else if (comparable && earlier.origin().request().equals(now.request()) && hasSameModels(earlier, video)) {
+            // Another release, or another kind of CPU, is no reason to change labels that people may have seen.
+            confirmed.put(video.videoId(), unchanged);
+        } else {
+            replaced++;
+            kept.remove(video.videoId());
+            merged.put(earlier.position(), video);
+            if (!sameContent) {
+                overwritten.add(video.videoId());
+            }
+        }
+    }
+
+    private boolean hasSameModels(Kept earlier, VideoResult video) {
+        return origins.modelPaths().isEmpty() || earlier.models().equals(models(video));
+    }
+
+    private void keep(int position, VideoResult video) {
+        unmet.remove(video.videoId());
+        kept.put(
+                video.videoId(),
+                new Kept(
+                        position,
+                        video.info().digest(),
+                        labels(video),
+                        models(video),
+                        video.origin().orElseThrow()));
+        merged.put(position, video);
+        progress.finished(0);
+    }
+
+    private static String labels(VideoResult video) {
+        return new Sha256()
+                .text(PublishedLabels.masksOf(video))
+                .text(video.segments().sha256())
+                .text(video.info().view().digest())
+                .hex();
+    }
+
+    private static Set<String> models(VideoResult video) {
+        return video.stats().stream()
+                .flatMap(step -> step.models().stream())
+                .map(ModelUse::sha256)
+                .collect(Collectors.toSet());
+    }
+
+    /** Hands over the outcomes of the job, each video with its origin. */
+    private void forEach(ArtifactRef ofTheJob, Consumer<VideoOutcome> action) {
+        Iterators.partition(new Outcomes(store).from(0, ofTheJob).iterator(), Parallel.REQUESTS)
+                .forEachRemaining(some -> {
+                    store.prefetch(some.stream()
+                            .flatMap(outcome -> outcome.result().stream())
+                            .map(video -> video.info().index())
+                            .toList());
+                    for (VideoOutcome outcome : some) {
+                        Optional<VideoResult> video = outcome.result().map(one -> origins.recorded(one, store));
+                        action.accept(new VideoOutcome(outcome.position(), video, outcome.failure()));
+                        progress.finished(0);
+                    }
+                });
+    }
+
+    private CollectionChanges changes() {
+        boolean appends = config.dataset().append();
+        return new CollectionChanges(
+                appends ? new AppendedVideos(added, replaced, kept.size()) : null,
+                warnings(),
+                kept.isEmpty() ? "" : labelledBy(),
+                appends && !kept.isEmpty() ? published.classes() : List.of());
+    }
+
+    private String labelledBy() {
+        Stream<String> ofKept =
+                kept.values().stream().map(video -> video.origin().labelledBy());
+        Stream<String> ofTheJob = added + replaced > 0 ? Stream.of(config.labelledBy()) : Stream.empty();
+        return Stream.concat(ofKept, ofTheJob)
+                .distinct()
+                .map(Provenance::of)
+                .reduce(Provenance::and)
+                .orElseThrow()
+                .toString();
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (!unmet.isEmpty()) {
+            warnings.add(
+                    CollectionChanges.removal(unmet.keySet(), "that the inputs lack, which --append would have kept"));
+        }
+        if (!overwritten.isEmpty()) {
+            warnings.add("replaced the labels of " + Markdown.count(overwritten.size(), "video")
+                    + " whose content has changed: " + String.join(", ", overwritten));
+        }
+        List<String> skipped = failures.stream()
+                .map(FailedVideo::videoId)
+                .filter(kept::containsKey)
+                .toList();
+        if (!skipped.isEmpty()) {
+            warnings.add("kept the earlier labels of " + Markdown.count(skipped.size(), "skipped video") + ": "
+                    + String.join(", ", skipped));
+        }
+        if (published.restored() > 0) {
+            warnings.add("the store lacked the results of " + Markdown.count(published.restored(), "earlier video")
+                    + ", so their tracks were read back from the labels");
+        }
+        if (mixesClusters()) {
+            warnings.add(
+                    "the new tracks were clustered by themselves, so a cluster's name means something else in the earlier videos");
+        }
+        return warnings;
+    }
+
+    private boolean mixesClusters() {
+        return config.classes().clusters() > 0
+                && added + replaced > 0
+                && kept.values().stream().anyMatch(video -> video.origin().clustered())
+                && TrackClusters.givenCentres(store, config).isEmpty();
+    }
+}

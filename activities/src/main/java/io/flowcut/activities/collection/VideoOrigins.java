@@ -1,0 +1,82 @@
+package io.flowcut.activities.collection;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.Provenance;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.video.VideoOrigin;
+import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.VideoSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Records how a job labels its videos, and tells by that whether a video that is given again would be labelled in the same way. */
+public final class VideoOrigins {
+    private final PipelineConfig config;
+    private final Map<String, Object> settings;
+    private final String ofTheJob;
+
+    public VideoOrigins(PipelineConfig config) {
+        this.config = config;
+        settings = VideoOrigin.changed(Settings.values(config));
+        Map<String, Object> asked = new TreeMap<>(settings);
+        // The content of these files counts, which each video refers to, and not where this job has found them.
+        asked.keySet().removeAll(Set.of("prompts.path", "classes.names", "classes.examples"));
+        // Clusters get the centres of the collection, which its first job did not have.
+        config.classes()
+                .definitions()
+                .filter(any -> config.classes().clusters() == 0)
+                .ifPresent(classes -> asked.put("classes", classes.sha256()));
+        ofTheJob = Json.text(asked);
+    }
+
+    /** The same video with its origin. */
+    VideoResult recorded(VideoResult video, ArtifactStore store) {
+        VideoSource source = video.info().source();
+        Provenance method = Provenance.of(config.labelledBy());
+        String labelledBy = (source.prompts().isPresent() ? method.withPrompts() : method).toString();
+        String file = state(Location.of(source.uri()), VideoIndex.of(video.info(), store));
+        return video.with(new VideoOrigin(labelledBy, settings, request(source), file, Optional.empty()));
+    }
+
+    /** As {@link VideoOrigin#request}. */
+    String request(VideoSource video) {
+        return new Sha256().text(ofTheJob).text(Json.text(video)).hex();
+    }
+
+    private static String state(Location place, VideoIndex index) {
+        if (index instanceof VideoIndex.File file) {
+            return state(place, file.size(), file.modifiedMillis());
+        }
+        return index instanceof VideoIndex.Stack stack && stack.parts().isEmpty()
+                ? state(place, stack.size(), stack.modifiedMillis())
+                : "";
+    }
+
+    /** As {@link VideoOrigin#file}. */
+    static String state(FileSystem.Entry file) {
+        return state(file.location(), file.size(), file.modified().toEpochMilli());
+    }
+
+    /** S3 gives the time in whole seconds when it is asked for one object, and may be more exact in a listing. */
+    private static String state(Location place, long size, long modifiedMillis) {
+        return size + " " + (place.path().isPresent() ? modifiedMillis : modifiedMillis / 1000);
+    }
+
+    /** The models that the settings name by a path, where other weights may lie by now. */
+    List<String> modelPaths() {
+        return settings.entrySet().stream()
+                .filter(setting -> setting.getKey().endsWith(".model"))
+                .map(setting -> setting.getValue().toString())
+                .filter(model -> model.contains("/"))
+                .toList();
+    }
+}

@@ -1,0 +1,35 @@
+package io.flowcut.activities.output;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says that staged labels build on the published ones, and may lack their unchanged files. Their label file then lies in a folder of its own: a worker up
+ * to 0.6.0 would publish what is staged in place of all earlier files, and this way it finds nothing to publish.
+ *
+ * @param base the digest of the published labels that they build on; empty where no run.json has told it
+ * @param removedMasks the videos whose published masks are to go; empty where the staged masks replace all published ones
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record StagedChanges(String base, Optional<List<String>> removedMasks) {
+    private static final String FILE = "changes.json";
+
+    /** The folder that has the label file. */
+    public static Location folder(Location staging) {
+        return staging.resolve("changes");
+    }
+
+    /** @param labelFile the name of annotations.json or packed.json, which is finished in the staging folder */
+    public void stage(FileSystem files, Location staging, String labelFile) {
+        files.write(folder(staging).resolve(FILE), out -> out.write(Json.line(this)));
+        files.move(staging.resolve(labelFile), folder(staging).resolve(labelFile));
+    }
+
+    public static Optional<StagedChanges> find(FileSystem files, Location staging) {
+        return files.read(folder(staging).resolve(FILE)).map(content -> Json.own(content, StagedChanges.class));
+    }
+}

@@ -1,0 +1,273 @@
+package io.flowcut.worker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.worker.run.CameraClips;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An output that grows from day to day, while its videos expire. */
+@Tag("slow")
+class CollectionTest extends CommandTest {
+    private Path clip(String name, int start) throws Exception {
+        return CameraClips.write(folder.resolve(name + ".mp4"), start, CameraClips.FRAMES);
+    }
+
+    private int label(String input, String... options) {
+        out.getBuffer().setLength(0);
+        err.getBuffer().setLength(0);
+        List<String> command = Lists.newArrayList(
+                "label", path(input), "--out", path("out"), "--set", "storage.scratch=" + path("scratch"));
+        command.addAll(List.of(options));
+        return run(command.toArray(String[]::new));
+    }
+
+    private void labelled(String input, String... options) {
+        assertThat(label(input, options)).as("%s%s", out, err).isZero();
+    }
+
+    private List<String> ids() throws IOException {
+        return json("out/run.json").get("videos").findValuesAsText("videoId");
+    }
+
+    private List<String> warnings() throws IOException {
+        return Streams.stream(json("out/run.json").get("warnings"))
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    /** The files that hold masks, each with its inode and its time of change. */
+    private Set<FileSystem.Entry> maskFiles() {
+        Set<FileSystem.Entry> files = new HashSet<>();
+        for (String name : List.of("masks", "masks.parquet", "segments.parquet")) {
+            DiskFiles.FAST.walk(Location.of(folder.resolve("out/" + name)), files::add);
+        }
+        return files;
+    }
+
+    /** The tracks of a video as a reader gets them, with the names of their classes. */
+    private List<Object> tracks(String id) {
+        LabelledDataset dataset = DatasetFinder.open(folder.resolve("out"));
+        LabelledVideo video = dataset.videos().stream()
+                .filter(one -> one.name().equals(id))
+                .findFirst()
+                .orElseThrow();
+        List<Object> tracks = new ArrayList<>(
+                List.of(dataset.checked(video), dataset.frameNames(video).toString()));
+        for (LabelledTrack track : dataset.tracks(video)) {
+            tracks.add(List.of(
+                    track.id(),
+                    track.category(),
+                    dataset.categoryNames().get(track.category()),
+                    List.copyOf(track.masks())));
+        }
+        return tracks;
+    }
+
+    private void drawACar(String id) throws IOException {
+        Files.writeString(folder.resolve("task.xml"), """
+            <annotations><meta><task><name>%s</name><size>50</size><labels><label><name>car</name></label></labels></task></meta>
+            <track label="car"><box frame="0" xtl="1" ytl="1" xbr="9" ybr="9"/></track></annotations>""".formatted(id));
+        succeed("import", path("task.xml"), "--into", path("out"), "--video", id, "--classes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "packed"})
+    void expiredVideosKeepTheirLabelsAndTheirFilesAreNotWrittenAgain(String layout) throws Exception {
+        clip("day1/a", 0);
+        Path expired = clip("day1/cam", 1);
+        labelled("day1", "--layout", layout, "--set", "matching.maxGap=2");
+        Files.delete(expired);
+        drawACar("cam");
+        List<Object> corrected = tracks("cam");
+        Set<FileSystem.Entry> before = maskFiles();
+        JsonNode first = json("out/run.json");
+
+        clip("day2/cam", 2);
+        succeed("gc", path("out"), "--older-than", "0");
+        labelled("day2", "--append");
+
+        assertThat(out.toString()).contains("added 1 video, replaced 0 and kept 2");
+        assertThat(ids()).containsExactly("a", "cam", "day2_cam");
+        assertThat(tracks("cam")).isEqualTo(corrected);
+        assertThat(maskFiles()).containsAll(before).hasSizeGreaterThan(before.size());
+        assertThat(warnings()).noneMatch(warning -> warning.contains("not applied"));
+        JsonNode second = json("out/run.json");
+        assertThat(second.at("/videos/1/segments")).isEqualTo(first.at("/videos/1/segments"));
+        assertThat(second.at("/videos/1/origin/startedAt")).isEqualTo(first.get("startedAt"));
+        assertThat(second.at("/videos/1/origin/settings").toString()).isEqualTo("{\"matching.maxGap\":2}");
+        assertThat(second.at("/videos/2/origin/settings")).isEmpty();
+        assertThat(folder.resolve("out/report.html")).content().contains("are shown in grey: cam");
+
+        succeed("export", path("out"), "--format", "yolo", "--out", path("yolo"));
+        assertThat(err.toString()).contains("leaves out the videos that are gone or have changed: cam");
+        succeed("export", path("out"), "--format", "table", "--out", path("table.csv"));
+        assertThat(folder.resolve("table-tracks.csv")).content().contains("\ncam,");
+
+        succeed("remove", "a", "--from", path("out"));
+        assertThat(ids()).containsExactly("cam", "day2_cam");
+        assertThat(tracks("cam")).isEqualTo(corrected);
+        assertThat(folder.resolve("out/masks/a")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "packed"})
+    void videosKeepTheirLabelsWhenBothTheirFilesAndTheStoreAreGone(String layout) throws Exception {
+        Path expired = clip("day1/a", 0);
+        clip("day1/b", 1);
+        labelled("day1", "--layout", layout, "--start", "5f", "--ignore", "0,56,8,8");
+        drawACar("b");
+        List<Object> before = List.of(tracks("a"), tracks("b"));
+        JsonNode first = json("out/run.json");
+        Files.delete(expired);
+        DiskFiles.FAST.deleteAll(Location.of(folder.resolve("out/.flowcut/artifacts")));
+
+        clip("day2/c", 2);
+        labelled("day2", "--append");
+
+        assertThat(List.of(tracks("a"), tracks("b"))).isEqualTo(before);
+        assertThat(warnings()).anyMatch(warning -> warning.contains("lacked the results of 2 earlier videos"));
+        for (String field : List.of("0/segments", "0/ignored", "0/footage", "1/masks", "1/segments")) {
+            assertThat(json("out/run.json").at("/videos/" + field)).as(field).isEqualTo(first.at("/videos/" + field));
+        }
+        assertThat(folder.resolve("out/report.html")).content().contains("are shown in grey: a\"");
+        drawACar("a");
+        succeed("export", path("out"), "--format", "table", "--out", path("table.csv"));
+        assertThat(err.toString()).contains("a: the frames have no times").doesNotContain("b: the frames");
+    }
+
+    @Test
+    void aVideoThatIsGivenAgainIsReplacedOnlyIfItOrItsSettingsHaveChanged() throws Exception {
+        Path touched = clip("videos/a", 0);
+        clip("videos/b", 1);
+        labelled("videos");
+        Set<FileSystem.Entry> before = maskFiles();
+
+        assertThat(label("videos", "--append", "--set", "storage.uri=" + path("other")))
+                .isNotZero();
+        assertThat(err.toString()).contains("lie in another store; name " + path("out/.flowcut/artifacts"));
+        labelled("videos", "--append");
+        assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 2");
+        Files.move(touched, Files.createDirectory(folder.resolve("moved")).resolve("a.mp4"));
+        labelled("moved", "--append");
+        assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 2");
+        assertThat(json("out/run.json").at("/videos/0/uri").asText()).endsWith("moved/a.mp4");
+        assertThat(maskFiles()).isEqualTo(before);
+
+        clip("videos/b", 2);
+        labelled("videos", "--append");
+        assertThat(warnings()).contains("replaced the labels of 1 video whose content has changed: b");
+        labelled("moved", "--append", "--end", "40f");
+        assertThat(out.toString()).contains("added 0 videos, replaced 1 and kept 1");
+        assertThat(ids()).containsExactly("a", "b");
+        assertThat(folder.resolve("out/masks/a").toFile().list()).hasSize(40);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "packed"})
+    void withoutAppendASkippedVideoKeepsItsLabelsAndRemovedOnesAreNamed(String layout) throws Exception {
+        Path expired = clip("videos/a", 0);
+        Path copied = clip("videos/c", 1);
+        labelled("videos", "--layout", layout);
+        List<Object> tracks = tracks("c");
+        Set<FileSystem.Entry> before = maskFiles();
+        clip("videos/b", 2);
+        labelled("videos", "--layout", layout);
+        assertThat(maskFiles()).containsAll(before);
+
+        Files.delete(expired);
+        Files.write(copied, Arrays.copyOf(Files.readAllBytes(copied), 900));
+        assertThat(label("videos", "--layout", layout)).as("%s", err).isEqualTo(3);
+
+        assertThat(ids()).containsExactly("b", "c");
+        assertThat(tracks("c")).isEqualTo(tracks);
+        assertThat(folder.resolve("out/masks/a")).doesNotExist();
+        assertThat(json("out/run.json").at("/failures/0/videoId").asText()).isEqualTo("c");
+        assertThat(warnings())
+                .contains(
+                        "removed the labels of 1 video that the inputs lack, which --append would have kept: a",
+                        "kept the earlier labels of 1 skipped video: c");
+    }
+
+    @Test
+    void aPersonAtATerminalIsAskedBeforeLabelsAreRemoved() throws Exception {
+        clip("day1/cam", 0);
+        clip("day2/cam", 1);
+        keyboard = Optional.of(new BufferedReader(new StringReader("\nyes\n")));
+        labelled("day1");
+
+        assertThat(label("day2")).isNotZero();
+        assertThat(err.toString()).contains("1 video that the inputs lack: cam", "[y/N]", "nothing was changed");
+        assertThat(json("out/run.json").at("/videos/0/uri").asText()).endsWith("day1/cam.mp4");
+
+        labelled("day2");
+        assertThat(out.toString()).contains("warning: removed the labels of 1 video");
+    }
+
+    @Test
+    void newTracksAreSortedIntoTheClustersOfTheCollection() throws Exception {
+        clip("day1/a", 0);
+        clip("day1/b", 3);
+        labelled("day1", "--clusters", "2");
+        List<Object> before = List.of(tracks("a"), tracks("b"));
+        Files.createDirectory(folder.resolve("day2"));
+        Files.copy(folder.resolve("day1/b.mp4"), folder.resolve("day2/copy.mp4"));
+
+        assertThat(label("day2", "--append", "--clusters", "3")).isNotZero();
+        assertThat(err.toString()).contains("has 2 clusters");
+        labelled("day2", "--append", "--clusters", "2");
+
+        assertThat(List.of(tracks("a"), tracks("b"))).isEqualTo(before);
+        assertThat(tracks("copy").get(2)).isEqualTo(tracks("b").get(2));
+        assertThat(tracks("copy").get(2).toString()).contains("cluster-2");
+    }
+
+    @Test
+    void appendingIsRefusedWhereNothingTellsWhichVideosTheLabelsAreOf() throws Exception {
+        clip("day1/a", 0);
+        Files.writeString(Files.createDirectory(folder.resolve("out")).resolve("annotations.json"), "{}");
+
+        assertThat(label("day1", "--append")).isEqualTo(1);
+
+        assertThat(err.toString().strip()).hasLineCount(1).contains("holds labels without a run.json");
+        assertThat(folder.resolve("out/annotations.json")).hasContent("{}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"31aa8f7f", "feac3180", "a24d72ef"})
+    void theOutputOfAReleaseCanBeAddedTo(String release) throws Exception {
+        unpackRelease(release);
+        Files.move(folder.resolve("labels"), folder.resolve("out"));
+        List<String> earlier = ids();
+        List<List<Object>> before = earlier.stream().map(this::tracks).toList();
+        clip("day2/new", 0);
+
+        labelled("day2", "--append");
+
+        assertThat(ids()).startsWith(earlier.toArray(String[]::new)).endsWith("new");
+        assertThat(earlier.stream().map(this::tracks).toList()).isEqualTo(before);
+    }
+}
