@@ -108,20 +108,44 @@ final class MlflowServer implements AutoCloseable {
             }
             // A command and a worker have made it at the same moment. Both may give way, so each waits for another
             // time.
-            client.deleteRun(run.id());
+            remove(run.id(), runKey);
             LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(TimeUnit.SECONDS.toNanos(1)));
         }
     }
 
-    /** Deletes a second open run with this key, whose maker was killed before it could give way. Returns whether there was one. */
-    boolean deleteDuplicate(Run run, String runKey) {
+    /** Removes a second open run with this key, whose maker was killed before it could give way. Returns whether there was one. */
+    boolean removeDuplicate(Run run, String runKey) {
         Optional<String> duplicate = searchAll(run.experiment(), runKey)
                 .filter(found -> found.getStatus() == RunStatus.RUNNING)
                 .map(RunInfo::getRunId)
                 .filter(id -> !id.equals(run.id()))
                 .findFirst();
-        duplicate.ifPresent(client::deleteRun);
+        duplicate.ifPresent(id -> remove(id, runKey));
         return duplicate.isPresent();
+    }
+
+    /** A user who may edit runs but not delete them ends the duplicate, and gives it a key by which nobody looks for it. */
+    private void remove(String duplicate, String runKey) {
+        try {
+            client.deleteRun(duplicate);
+        } catch (RefusedException e) {
+            if (!e.isForbidden()) {
+                throw e;
+            }
+            endRun(duplicate, Status.KILLED, System.currentTimeMillis());
+            setTags(
+                    duplicate,
+                    Map.of(
+                            RUN_KEY_TAG,
+                            "duplicate-of-" + runKey,
+                            NOTE_TAG,
+                            "Two processes began the same run at once. This is the duplicate, which you can delete."));
+        }
+    }
+
+    String description(Run run) {
+        return tags(client.get("runs/get", Map.of("run_id", run.id())).at("/run/data"))
+                .getOrDefault(NOTE_TAG, "");
     }
 
     /** The run with this key in the experiment of this name. */

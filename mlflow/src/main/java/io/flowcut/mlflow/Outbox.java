@@ -152,6 +152,16 @@ public final class Outbox {
                 .map(ArtifactLogged.class::cast);
     }
 
+    /** Forgets a run here; the server keeps what it has of it. */
+    public synchronized void remove(String runKey) {
+        try {
+            Files.deleteIfExists(file(runKey, SENT));
+            Files.deleteIfExists(file(runKey, EVENTS));
+        } catch (IOException e) {
+            throw new TrackingException(folder + ": cannot write the tracking outbox: " + e.getMessage(), e);
+        }
+    }
+
     /** Records that the server has everything up to {@code end}. */
     synchronized void markSent(String runKey, long end) {
         Path file = file(runKey, SENT);

@@ -7,6 +7,7 @@ import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.RunsLinked;
+import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.mlflow.api.proto.Service.RunStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +76,9 @@ final class Push {
         RunStarted started = outbox.started(runKey);
         MlflowServer.Run run = ensureRun(runKey, started);
         pages.put(runKey, server.page(run));
+        if (isOutdated(runKey, run)) {
+            return;
+        }
         Predicate<TrackingEvent> skipped = skipped(runKey, run, started);
         List<TrackingEvent> putBack = new ArrayList<>();
         List<Outbox.Entry> pending = outbox.pending(runKey);
@@ -94,6 +99,29 @@ final class Push {
             // Another process has ended the run meanwhile, and a request of this one may have reopened it after that.
             outbox.end(runKey).ifPresent(end -> server.endRun(run.id(), end.status(), end.endMillis()));
         }
+    }
+
+    /** Whether the run has finished without this outbox knowing, as where that was copied or read before the end. Nothing in it may then change the run. */
+    private boolean isOutdated(String runKey, MlflowServer.Run run) {
+        return run.status() == RunStatus.FINISHED
+                && outbox.all(runKey).stream()
+                        .noneMatch(entry -> entry.event() instanceof RunEnded end && end.status() == Status.FINISHED);
+    }
+
+    /** Returns whether the server had lost the end. */
+    boolean restoreEnd(String runKey, Predicate<String> isProvisional) {
+        if (!outbox.runs().contains(runKey) || !hasSentEnd(runKey)) {
+            return false;
+        }
+        RunStarted started = outbox.started(runKey);
+        Optional<MlflowServer.Run> overtaken = server.find(started.experiment(), runKey)
+                .filter(run -> run.status() == RunStatus.RUNNING || isProvisional.test(server.description(run)));
+        overtaken.ifPresent(run -> {
+            server.setTags(run.id(), started.tags());
+            outbox.last(runKey, RunsLinked.class).ifPresent(links -> server.link(run, started, links));
+            outbox.end(runKey).ifPresent(end -> server.endRun(run.id(), end.status(), end.endMillis()));
+        });
+        return overtaken.isPresent();
     }
 
     private boolean hasSentEnd(String runKey) {
@@ -123,7 +151,10 @@ final class Push {
         Optional<String> parent =
                 started.parent().map(key -> ensureRun(key, outbox.started(key)).id());
         MlflowServer.Run run = server.ensureRun(runKey, started);
-        if (run.created() || (outbox.hasEnded(runKey) && server.deleteDuplicate(run, runKey))) {
+        if (isOutdated(runKey, run)) {
+            return run;
+        }
+        if (run.created() || (outbox.hasEnded(runKey) && server.removeDuplicate(run, runKey))) {
             // What was sent before went to another server, or to a run that has been deleted since.
             outbox.markSent(runKey, 0);
         }

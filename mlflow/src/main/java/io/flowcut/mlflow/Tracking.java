@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.mlflow.api.proto.Service.RunStatus;
 import org.mlflow.tracking.MlflowClientException;
 
@@ -17,6 +18,8 @@ import org.mlflow.tracking.MlflowClientException;
 public final class Tracking {
     /** Variable with the address of the tracking server. */
     public static final String URI_VARIABLE = "MLFLOW_TRACKING_URI";
+
+    public static final String EXPERIMENT_VARIABLE = "MLFLOW_EXPERIMENT_NAME";
 
     public static final String DEFAULT_EXPERIMENT = "flowcut";
 
@@ -37,7 +40,7 @@ public final class Tracking {
 
     /** Name of the experiment that runs belong to. */
     public String experiment() {
-        return environment.getOrDefault("MLFLOW_EXPERIMENT_NAME", DEFAULT_EXPERIMENT);
+        return environment.getOrDefault(EXPERIMENT_VARIABLE, DEFAULT_EXPERIMENT);
     }
 
     /** The key of a run whose work may be done more than once, each time as a run of its own. */
@@ -89,6 +92,16 @@ public final class Tracking {
                     }
                     return server.page(run);
                 }));
+    }
+
+    /**
+     * Gives a run that has ended its last description and its end again, where an {@link #update} or a start has overtaken them.
+     *
+     * @param isProvisional tells a description that an update has given
+     * @throws TrackingException when the server refuses, or does not answer
+     */
+    public void restoreEnd(Outbox outbox, String runKey, Predicate<String> isProvisional) {
+        ask(environment, server -> new Push(outbox, server, () -> {}).restoreEnd(runKey, isProvisional));
     }
 
     /**

@@ -377,6 +377,23 @@ class PushTest {
     }
 
     @Test
+    void aUserWhoMayNotDeleteRunsEndsTheDuplicateAndTakesItsKey() {
+        serverHas("first RUNNING", "second RUNNING");
+        server.on("runs/delete", exchange -> FakeMlflow.answer(exchange, 403, "Permission denied"));
+        outbox.append(RUN, new RunEnded(Status.FINISHED, 2));
+
+        assertThat(push().trouble()).isEmpty();
+
+        assertThat(server.requests("runs/update"))
+                .map(FakeMlflow.Request::text)
+                .satisfiesExactly(
+                        duplicate -> assertThat(duplicate).contains("second", "KILLED"),
+                        own -> assertThat(own).contains("first", "FINISHED"));
+        assertThat(server.requests("runs/log-batch"))
+                .anySatisfy(request -> assertThat(request.text()).contains("second", "duplicate-of-" + RUN));
+    }
+
+    @Test
     void ofTwoProcessesThatMakeARunAtOnceTheLaterOneGivesWay() {
         serverHas();
         server.on("runs/create", exchange -> {

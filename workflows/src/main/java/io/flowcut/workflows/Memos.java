@@ -21,7 +21,7 @@ public final class Memos {
     /** How often a job has begun again, because stored objects were lost. */
     static final String RESTARTS = "restarts";
 
-    /** Why a workflow waits for a newer worker; empty or missing while it does not. */
+    /** Why a workflow waits for another worker, such as a newer one; empty or missing while it does not. */
     public static final String WAITING = "waiting";
 
     private Memos() {}

@@ -1,6 +1,9 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.base.storage.AccessCheck;
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.TrackedFiles;
@@ -34,6 +37,8 @@ import picocli.CommandLine.Option;
         description = "Check this machine, its GPUs and the configured services.",
         footer = {"", "Exit codes: 0 no check failed, 1 a check failed, 2 usage."})
 final class DoctorCommand extends BaseCommand {
+    private static final String ALLOWED = "allows writing, listing, reading and deleting";
+
     @Mixin
     private ConfigOptions config;
 
@@ -48,6 +53,12 @@ final class DoctorCommand extends BaseCommand {
             description =
                     "Run the shipped networks, those of the model cache, prediction.model and training steps on the GPU and on the CPU, and print agreement, frames a second, memory and load. With models.device=gpu, whatever stays on the CPU fails.")
     private boolean benchmark;
+
+    @Option(
+            names = {"-o", "--out"},
+            paramLabel = "DIR",
+            description = "Also test the permissions that a job needs in this output folder, or s3://bucket/prefix.")
+    private Optional<String> out = Optional.empty();
 
     private final List<Check> checks = new ArrayList<>();
 
@@ -76,6 +87,7 @@ final class DoctorCommand extends BaseCommand {
         check("CUDA operators", () -> networks.operators(benchmark && device.startsWith("gpu")));
         check("Temporal", this::temporal);
         check("storage", () -> storage(loaded.storage()));
+        out.ifPresent(folder -> check("output", () -> output(loaded.storage(), folder)));
         check("MLflow", this::mlflow);
         if (benchmark) {
             networks.benchmarks().forEach(this::check);
@@ -134,9 +146,17 @@ final class DoctorCommand extends BaseCommand {
         }
         // Opening it makes a folder that is missing, and asks S3 for the bucket.
         try (Storage storage = new Storage(config.shared())) {
-            // Closed without a commit, which leaves no trace.
-            storage.artifacts().create("application/octet-stream").close();
-            return config.uri() + " answers";
+            AccessCheck.ofStore(storage.artifacts());
+            return config.uri() + " answers, and " + ALLOWED;
+        }
+    }
+
+    private static String output(StorageConfig config, String out) {
+        Location folder = Location.of(out);
+        try (AnyFiles files = new AnyFiles(config.options(""))) {
+            files.check(folder);
+            AccessCheck.ofOutput(files, folder);
+            return folder + " " + ALLOWED;
         }
     }
 

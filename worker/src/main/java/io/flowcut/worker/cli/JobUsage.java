@@ -15,6 +15,9 @@ import java.util.List;
 record JobUsage(double requests, double activities, double events) {
     private static final double HEARTBEAT_SECONDS = 2;
 
+    /** Each 30 s, TrackJob takes a timer, an activity and a query. A command that follows the job sends a query each 15 s. */
+    private static final double TRACKING_ACTIONS_A_SECOND = 3.0 / 30 + 1.0 / 15;
+
     private static final JobUsage PACKED_JOB = new JobUsage(76, 4, 9);
     private static final JobUsage JOB_OF_FILES = new JobUsage(58, 4, 9);
 
@@ -85,5 +88,10 @@ record JobUsage(double requests, double activities, double events) {
      */
     double heartbeats(double seconds) {
         return seconds / HEARTBEAT_SECONDS + activities / 2;
+    }
+
+    /** The billed actions with which a job of this duration is tracked, and followed by one command. */
+    static double tracking(double seconds) {
+        return seconds * TRACKING_ACTIONS_A_SECOND;
     }
 }

@@ -104,7 +104,7 @@ final class PlanCommand extends BaseCommand {
     /**
      * What is not known is left out.
      *
-     * @param temporalActions with the heartbeats
+     * @param temporalActions with the heartbeats, and with those that track and follow the job
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     private record Estimate(
@@ -117,7 +117,8 @@ final class PlanCommand extends BaseCommand {
             Optional<Long> labelBytes,
             Optional<Long> artifactBytes,
             Optional<Long> temporalActions,
-            Optional<Long> heartbeats) {
+            Optional<Long> heartbeats,
+            Optional<Long> trackingActions) {
         @JsonProperty
         Optional<Double> actionsPerSecond() {
             return temporalActions.map(actions -> actions / (3600 * hours));
@@ -137,6 +138,7 @@ final class PlanCommand extends BaseCommand {
         Optional<JobUsage> usage = sample.usage(frames, count);
         // A worker runs an activity on each core.
         Optional<Long> heartbeats = usage.map(job -> Math.round(job.heartbeats(3600 * workerHours * cores)));
+        long tracking = Math.round(JobUsage.tracking(3600 * workerHours / workers));
         Estimate estimate = new Estimate(
                 sample.secondsPerFrame(),
                 workerHours / workers,
@@ -146,8 +148,9 @@ final class PlanCommand extends BaseCommand {
                 usage.map(job -> Math.round(job.requests())),
                 sample.labelBytes(frames),
                 sample.artifactBytes(frames),
-                usage.map(job -> Math.round(job.activities() + job.events()) + heartbeats.orElseThrow()),
-                heartbeats);
+                usage.map(job -> Math.round(job.activities() + job.events()) + heartbeats.orElseThrow() + tracking),
+                heartbeats,
+                usage.map(job -> tracking));
         printf(
                 "%d frames at %.3f s on %d workers: %.1f hours, cost %.2f%n",
                 frames, estimate.secondsPerFrame(), workers, estimate.hours(), estimate.cost());
@@ -162,9 +165,10 @@ final class PlanCommand extends BaseCommand {
                     "S3: about %,d requests for %,d %s%n",
                     estimate.s3Requests().get(), estimate.videos(), estimate.videos() == 1 ? "video" : "videos");
             printf(
-                    "Temporal: about %,d billed actions, of which %,d are heartbeats%n",
+                    "Temporal: about %,d billed actions, of which %,d are heartbeats, and %,d track and follow the job%n",
                     estimate.temporalActions().orElseThrow(),
-                    estimate.heartbeats().orElseThrow());
+                    estimate.heartbeats().orElseThrow(),
+                    estimate.trackingActions().orElseThrow());
             double rate = estimate.actionsPerSecond().orElseThrow();
             printf(
                     "that is %.1f actions a second%s%n",

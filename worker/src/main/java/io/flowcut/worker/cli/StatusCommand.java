@@ -1,11 +1,13 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.run.JobFollower;
 import io.flowcut.worker.run.JobReport;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.service.RemoteService;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the progress of a job, or list all jobs.",
             "",
-            "On a terminal a job's table is refreshed every two seconds until the job ends or Ctrl-C; Ctrl-C does not affect the job."
+            "On a terminal a job's table is refreshed until the job ends or Ctrl-C, less often as time goes by; Ctrl-C does not affect the job."
         },
         footer = {"", "Exit codes: 0 done or running, 1 it failed or was cancelled, 3 done with skipped videos."})
 final class StatusCommand extends BaseCommand {
@@ -53,7 +55,7 @@ final class StatusCommand extends BaseCommand {
         try (RemoteService service = temporal.connect(environment())) {
             Jobs jobs = new Jobs(service.client(), price);
             if (job != null) {
-                return show(jobs);
+                return show(jobs, new JobFollower(service.client(), job, price, /* billed= */ true));
             }
             List<JobReport> all = jobs.list(MOST_LISTED);
             print(Map.of("jobs", all), StatusTable.of(all));
@@ -62,7 +64,7 @@ final class StatusCommand extends BaseCommand {
     }
 
     /** Shows a job, and where it is to be followed, again and again until it has ended. */
-    private int show(Jobs jobs) throws InterruptedException {
+    private int show(Jobs jobs, JobFollower follower) throws InterruptedException {
         boolean live = watch || (terminal().interactive() && !once && !json.wanted);
         JobReport report = jobs.report(job);
         while (live && report.status().open()) {
@@ -73,8 +75,12 @@ final class StatusCommand extends BaseCommand {
                 terminal().err().println(StatusTable.line(report.status()));
             }
             terminal().err().flush();
-            TimeUnit.SECONDS.sleep(REFRESH_SECONDS);
-            report = jobs.report(job);
+            Optional<JobStatus> later = Optional.empty();
+            while (later.isEmpty()) {
+                TimeUnit.SECONDS.sleep(REFRESH_SECONDS);
+                later = follower.poll();
+            }
+            report = jobs.report(later.get());
         }
         print(report, StatusTable.of(report));
         JobStatus status = report.status();

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.activities.training.experiments.OutputOutbox;
@@ -15,6 +16,7 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.ClassCounts;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -24,14 +26,35 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What MLflow is told of a finished labelling job. */
-record LabellingRun(RunSummary summary, Location out) {
+public record LabellingRun(RunSummary summary, Location out) implements FinishedRun {
     /** So many fit into a description. */
     private static final int MOST_SKIPPED = 5;
 
     private static final int MOST_WARNINGS = 3;
 
+    @Override
+    public String name() {
+        return summary.name();
+    }
+
+    @Override
+    public long startMillis() {
+        return Instant.parse(summary.startedAt()).toEpochMilli();
+    }
+
+    @Override
+    public long endMillis() {
+        return startMillis() + Math.round(summary.seconds() * 1000);
+    }
+
+    @Override
+    public List<String> artifacts() {
+        return List.of(OutputNames.PREVIEW, OutputNames.REPORT, OutputNames.SUMMARY);
+    }
+
     /** The settings that have shaped the labels. The artifact run.json has all. */
-    Map<String, Map<String, Object>> parameters() {
+    @Override
+    public Map<String, Map<String, Object>> parameters() {
         Map<String, Map<String, Object>> defaults = ConfigSchema.sections(ConfigSchema.keys(PipelineConfig.DEFAULT));
         return Maps.filterKeys(summary.config(), section -> defaults.containsKey(section) && isUsed(section));
     }
@@ -56,7 +79,7 @@ record LabellingRun(RunSummary summary, Location out) {
                 .map(first -> first.videoId() + (others > 0 ? " and " + others + " more" : ""));
     }
 
-    String description() {
+    private String description() {
         Counts counts = summary.counts();
         double work = summary.steps().stream()
                 .filter(step -> !step.step().equals(RunSummary.OTHER))
@@ -111,7 +134,8 @@ record LabellingRun(RunSummary summary, Location out) {
     }
 
     /** The labelled videos as a dataset. If a trained model made the labels, also its version in the registry and its run. */
-    List<TrackingEvent> inputs(FileSystem files) {
+    @Override
+    public List<TrackingEvent> inputs(FileSystem files) {
         Iterator<RunSummary.Video> videos = summary.videos().iterator();
         String source = videos.hasNext() ? videos.next().uri().replaceAll("[^/]+/?$", "") : "";
         Counts counts = summary.counts();
@@ -128,7 +152,8 @@ record LabellingRun(RunSummary summary, Location out) {
         return String.valueOf(summary.config().getOrDefault(section, Map.of()).getOrDefault("model", ""));
     }
 
-    Map<String, String> tags() {
+    @Override
+    public Map<String, String> tags() {
         Map<String, String> tags = new LinkedHashMap<>();
         // The output folder and what was labelled, by which people tell runs apart.
         String labelled = videos().filter(names -> !names.equals(summary.name()))
@@ -162,8 +187,10 @@ record LabellingRun(RunSummary summary, Location out) {
         return tags;
     }
 
-    Map<String, Number> metrics() {
-        Map<String, Number> metrics = new LinkedHashMap<>(RunTracking.fields(summary.counts()));
+    @Override
+    public Map<String, Number> metrics() {
+        Map<String, Number> metrics = RunTracking.usage(summary.gpu(), /* price= */ 0, /* done= */ 1);
+        metrics.putAll(RunTracking.fields(summary.counts()));
         if (summary.duplicateRows() > 0) {
             metrics.put("duplicateRows", summary.duplicateRows());
         }

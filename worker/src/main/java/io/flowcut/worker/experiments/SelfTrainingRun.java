@@ -1,6 +1,7 @@
 package io.flowcut.worker.experiments;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -59,7 +60,7 @@ public final class SelfTrainingRun {
     /** @param environment variables to take the server, its credentials and the experiment from */
     public SelfTrainingRun(
             Map<String, String> environment, FileSystem files, StagesReached reached, WorkflowRun workflow) {
-        tracking = new Tracking(environment, new TrackedFiles(environment));
+        tracking = new Tracking(JobContext.appliedTo(environment), new TrackedFiles(environment));
         this.files = files;
         this.reached = reached;
         stages = reached.stages();

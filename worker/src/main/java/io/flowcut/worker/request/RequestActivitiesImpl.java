@@ -6,20 +6,22 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.packed.PackedFolder;
-import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
-import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.UnknownClasses;
+import io.flowcut.worker.experiments.AssemblyRun;
+import io.flowcut.worker.experiments.JobRun;
+import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.run.JobKind;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.JobStart;
+import io.flowcut.worker.run.JobStart.Opening;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
-import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
@@ -37,12 +39,11 @@ import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.Activity;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,15 +79,20 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public OpenedLabels openLabels(Object request) {
-        return ActivityBoundary.call(progress -> {
+        return asJob(progress -> {
             LabelRequest asked = RequestReader.read(request, LabelRequest.class);
-            return asJob(place(asked.output()), () -> open(asked, "", progress));
+            return new Opening<>(place(asked.output()).place(), () -> open(asked, "", progress));
         });
     }
 
-    /** Opens a request as the owner of its output folder. */
-    <T> T asJob(JobOutput output, Supplier<T> open) {
-        return JobStart.ofActivity(storage, output.place(), new RunTracking(environment), open);
+    /** Reads a request, and opens it as the owner of its output folder. */
+    <T> T asJob(Function<StepProgress, Opening<T>> read) {
+        return ActivityBoundary.call(
+                progress -> JobStart.ofActivity(storage, new RunTracking(environment), () -> read.apply(progress)));
+    }
+
+    private JobRun run(JobKind kind, Location folder) {
+        return JobStart.runOfActivity(storage.files(), new RunTracking(environment), kind, folder);
     }
 
     @Override
@@ -175,12 +181,8 @@ final class RequestActivitiesImpl implements RequestActivities {
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
             if (!staged.opened().untracked()) {
-                Optional<WorkflowRun> workflow = Optional.of(TrackingActivitiesImpl.currentWorkflow())
-                        .filter(any -> !EmbeddedService.serves(
-                                Activity.getExecutionContext().getWorkflowClient()));
-
-                new RunTracking(environment)
-                        .record(published.folder(), worker.storage(), summary, workflow)
+                run(JobKind.LABELLING, published.folder())
+                        .finished(new LabellingRun(summary, published.folder()))
                         .ifPresent(warnings::add);
             }
             JobStart.finishOfActivity(storage.files(), published.folder());
@@ -206,15 +208,15 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public AssemblyRequest openAssembly(Object request) {
-        return ActivityBoundary.call(progress -> {
+        return asJob(progress -> {
             AssembleRequest asked = RequestReader.read(request, AssembleRequest.class);
             JobOutput output = place(asked.output());
             List<String> labels = asked.labels().stream()
                     .map(folder -> place(folder).place().uri())
                     .toList();
             FlowCutConfig config = ConfigLoader.ofRequest(asked.settings(), AssemblyConfig.DEFAULT);
-            return asJob(
-                    output,
+            return new Opening<>(
+                    output.place(),
                     () -> new AssemblyRequest(
                             asked.name().orElseGet(output::name), labels, config.assembly(), output.uri()));
         });
@@ -222,17 +224,15 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public List<String> trackAssembly(Assembled made) {
-        AssemblyRequest request = made.request();
-        FlowCutConfig config = worker.with(request.config());
-        Instant started = Instant.ofEpochMilli(made.startedMillis());
-        Optional<String> warning = ActivityBoundary.call(progress -> new RunTracking(environment)
-                .record(Location.of(request.output()), request.name(), made.result(), config, started));
+        Optional<String> warning = ActivityBoundary.call(
+                progress -> run(JobKind.ASSEMBLING, Location.of(made.request().output()))
+                        .finished(new AssemblyRun(made, System.currentTimeMillis())));
         return warning.stream().toList();
     }
 
     @Override
     public TrainingRequest openTraining(Object request) {
-        return ActivityBoundary.call(progress -> {
+        return asJob(progress -> {
             TrainRequest asked = RequestReader.read(request, TrainRequest.class);
             RegisteredModels.checkName("registerAs", asked.registerAs());
             JobOutput output = place(asked.output());
@@ -243,8 +243,8 @@ final class RequestActivitiesImpl implements RequestActivities {
                     ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
                             .training(),
                     output.uri());
-            return asJob(
-                    output,
+            return new Opening<>(
+                    output.place(),
                     () -> new TrainingRequest(
                             name,
                             dataset,

@@ -18,6 +18,7 @@ import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.InputState;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.JobStart;
 import io.flowcut.worker.run.LabelComparison;
 import io.flowcut.worker.run.LearningInputs;
 import io.flowcut.worker.run.Preparation;
@@ -80,9 +81,10 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
 
     @Override
     public Stages openSelfTraining(Object request) {
-        return ActivityBoundary.call(progress -> {
+        return requests.asJob(progress -> {
             SelfTrainRequest asked = RequestReader.read(request, SelfTrainRequest.class);
-            return requests.asJob(RequestActivitiesImpl.place(asked.output()), () -> open(asked, progress));
+            return new JobStart.Opening<>(
+                    RequestActivitiesImpl.place(asked.output()).place(), () -> open(asked, progress));
         });
     }
 

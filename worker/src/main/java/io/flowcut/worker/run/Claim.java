@@ -1,13 +1,17 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.apache.commons.lang3.StringUtils;
+import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
  * A file by which a job owns an output folder. A process holds it while it submits a job, or runs one on the embedded service. A job on a Temporal service holds its own.
@@ -23,12 +28,17 @@ import org.apache.commons.lang3.StringUtils;
  * @param renewed when the file was last written
  */
 record Claim(Location folder, Location file, Instant renewed, Owner owner) {
+    private static final int LISTINGS = 6;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
     /**
      * The content of the file.
      *
      * @param service a digest of the address and the namespace of its Temporal service; empty for the embedded one
      * @param firstRun the id of the first run of its workflow; empty where a process holds the claim
      * @param finished whether it has written all that it will, for those who cannot ask its service
+     * @param namespaceId tells two services apart that are reached by the same address; empty where it is not known
+     * @param folder URI of the folder that was claimed, which tells a copy from the original; empty in claims of 0.6.0
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Owner(
@@ -38,28 +48,74 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
             String service,
             String firstRun,
             Holder process,
-            boolean finished) {
+            boolean finished,
+            String namespaceId,
+            String folder) {
+        Owner {
+            namespaceId = namespaceId == null ? "" : namespaceId;
+            folder = folder == null ? "" : folder;
+        }
+
         Owner asFinished() {
-            return new Owner(job, kind, sinceMillis, service, firstRun, process, /* finished= */ true);
+            return new Owner(
+                    job, kind, sinceMillis, service, firstRun, process, /* finished= */ true, namespaceId, folder);
         }
 
         Owner startedAs(String run) {
-            return new Owner(job, kind, sinceMillis, service, run, process, finished);
+            return new Owner(job, kind, sinceMillis, service, run, process, finished, namespaceId, folder);
         }
     }
 
-    /** The start tells a process from a later one with the same id. */
+    /**
+     * @param startMillis tells a process from a later one with the same id
+     * @param machine tells where that id is valid, which a host's name does not: containers share names, and Java calls a host {@code localhost} if its name does not
+     *     resolve. Empty in claims of 0.6.0, and on systems other than Linux
+     */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Holder(String host, long pid, long startMillis) {
-        static final Holder THIS = of(ProcessHandle.current());
+    record Holder(String host, long pid, long startMillis, String machine) {
+        private static final String UNRESOLVED = "localhost";
 
-        static Holder of(ProcessHandle process) {
-            String host = StringUtils.substringAfter(
+        static final Holder THIS =
+                new Holder(hostName(), ProcessHandle.current().pid(), start(ProcessHandle.current()), machineId());
+
+        Holder {
+            machine = machine == null ? "" : machine;
+        }
+
+        /** Whether its id means the same to this process. */
+        boolean isHere() {
+            boolean known = !machine.isEmpty() && !THIS.machine.isEmpty();
+            return known ? machine.equals(THIS.machine) : (host.equals(THIS.host) && !host.equals(UNRESOLVED));
+        }
+
+        static long start(ProcessHandle process) {
+            return process.info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
+        }
+
+        private static String hostName() {
+            String resolved = StringUtils.substringAfter(
                     ManagementFactory.getRuntimeMXBean().getName(), "@");
-            return new Holder(
-                    host,
-                    process.pid(),
-                    process.info().startInstant().orElse(Instant.EPOCH).toEpochMilli());
+            return resolved.equals(UNRESOLVED)
+                    ? ofLinux(() -> Files.readString(Path.of("/proc/sys/kernel/hostname"))
+                                    .strip())
+                            .orElse(resolved)
+                    : resolved;
+        }
+
+        /** The boot of the kernel, and the namespace of process ids. */
+        private static String machineId() {
+            return ofLinux(() -> Sha256.of(Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
+                            + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"))))
+                    .orElse("");
+        }
+
+        private static Optional<String> ofLinux(FailableSupplier<String, IOException> read) {
+            try {
+                return Optional.of(read.get());
+            } catch (IOException e) {
+                // Other systems have no such files.
+                return Optional.empty();
+            }
         }
     }
 
@@ -79,19 +135,31 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
         return files.stat(file(folder, firstRun)).flatMap(entry -> read(files, folder, entry));
     }
 
-    /** All claims on a folder, but for one's own. */
+    /**
+     * All claims on a folder, but for one's own.
+     *
+     * @throws FlowCutException of type Storage when one is listed again and again, but cannot be read
+     */
     static List<Claim> all(FileSystem files, Location folder, Predicate<Location> own) {
-        while (true) {
-            List<Optional<Claim>> found = new ArrayList<>();
+        for (int listing = 1; ; listing++) {
+            List<Claim> found = new ArrayList<>();
+            List<Location> vanished = new ArrayList<>();
             files.list(folder.resolve(OutputNames.CLAIMS), entry -> {
                 if (entry.location().name().matches("[^.]+\\.json") && !entry.folder() && !own.test(entry.location())) {
-                    found.add(read(files, folder, entry));
+                    read(files, folder, entry).ifPresentOrElse(found::add, () -> vanished.add(entry.location()));
                 }
             });
             // One that has vanished may have been handed to its job, whose file the listing has missed.
-            if (found.stream().allMatch(Optional::isPresent)) {
-                return found.stream().flatMap(Optional::stream).toList();
+            if (vanished.isEmpty()) {
+                return found;
             }
+            if (listing == LISTINGS) {
+                throw FlowCutException.storage(
+                        vanished.get(0),
+                        "is listed, but cannot be read; delete it if no job writes to this folder",
+                        null);
+            }
+            Uninterruptibles.sleepUninterruptibly(FIRST_PAUSE.multipliedBy(1L << (listing - 1)));
         }
     }
 

@@ -146,6 +146,7 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
         try (TemporalService service = services.get();
                 Storage storage = new Storage(config.storage().shared());
                 JobStart start = new JobStart(storage, output.place(), service.client(), tracking, listener::note)) {
+            start.checkAccess();
             Opened job = new Opened(
                     config,
                     service,
@@ -194,8 +195,8 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
                     JobStart start = new JobStart(storage, output.place(), service.client(), tracking, listener::note);
                     Steps steps = pipeline.open(storage, config);
                     FlowCutWorker worker =
-                            new FlowCutWorker(service, storage.artifacts(), config.worker(), steps, diskFull::set)) {
-                storage.check(output.place());
+                            new FlowCutWorker(service, config.worker(), steps, start.jobs(), diskFull::set)) {
+                start.checkAccess();
                 if (service.durable()) {
                     // Any worker may publish.
                     folder.close();
@@ -215,11 +216,9 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
                         started,
                         listener::note);
                 Submission<T> submission = local.during("preparing", () -> kind.submission(job));
-                announce(
-                        service,
-                        submission.id(),
-                        new JobSubmitter(job, submission, order).submit(Jobs.Existing.RUN_AGAIN));
-                return work(job, submission, worker, () -> {
+                Jobs.Submitted state = new JobSubmitter(job, submission, order).submit(Jobs.Existing.RUN_AGAIN);
+                announce(service, submission.id(), state);
+                return work(job, submission, state == Jobs.Submitted.STARTED, worker, () -> {
                     failIfFull(diskFull.get());
                     failIfDeviceFailed();
                     start.check();
@@ -253,29 +252,32 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
         }
     }
 
-    private <T> Optional<T> work(Opened job, Submission<T> submission, FlowCutWorker worker, BooleanSupplier stop) {
+    /** @param own whether this command has started the job, and not joined it */
+    private <T> Optional<T> work(
+            Opened job, Submission<T> submission, boolean own, FlowCutWorker worker, BooleanSupplier stop) {
         boolean durable = job.service().durable();
 
         JobWatch watch = new JobWatch(
                 job.service(),
                 submission.id(),
+                job.output().uri(),
                 listener,
-                Optional.of(job.start().tracker()));
+                job.start().tracker());
         JobResult result =
                 new JobResult(job.service(), job.config(), job.storage().files(), tracking, submission.id(), listener);
         try {
             if (watch.await(stop)) {
                 worker.beginToClose();
-                watch.settle();
+                watch.settle(own);
                 return Optional.of(submission.result().apply(result));
             }
         } catch (FlowCutException e) {
-            abandon(job, worker, watch, JobEnd.failed(e));
+            abandon(job, own, worker, watch, JobEnd.failed(e));
             throw e;
         }
         boolean drained =
                 worker.drain(Duration.ofSeconds(job.config().worker().gracePeriod())) == FlowCutWorker.Drained.FINISHED;
-        abandon(job, worker, watch, JobEnd.stopped(Instant.now(), "the command was stopped"));
+        abandon(job, own, worker, watch, JobEnd.stopped(Instant.now(), "the command was stopped"));
         if (durable) {
             listener.warn(
                     "job " + submission.id()
@@ -288,9 +290,9 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
     }
 
     /** A job on the embedded service ends with this process, so nobody else can record that. */
-    private static void abandon(Opened job, FlowCutWorker worker, JobWatch watch, JobEnd end) {
+    private static void abandon(Opened job, boolean own, FlowCutWorker worker, JobWatch watch, JobEnd end) {
         if (job.service().durable()) {
-            watch.settle();
+            watch.settle(own);
         } else {
             worker.close();
             job.start().abandon(end);

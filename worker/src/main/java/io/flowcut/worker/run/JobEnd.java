@@ -1,16 +1,25 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.workflows.error.FailureCause;
+import io.temporal.api.enums.v1.WorkflowExecutionStatus;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowException;
 import io.temporal.client.WorkflowExecutionDescription;
 import io.temporal.client.WorkflowTargetOptions;
+import io.temporal.failure.ActivityFailure;
+import io.temporal.failure.ChildWorkflowFailure;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /** How a job has ended, in MLflow's terms, and why it has no result. */
 record JobEnd(Status status, Instant time, String cause) {
+    private static final Set<String> OPENINGS =
+            Set.of("OpenLabels", "OpenAssembly", "OpenTraining", "OpenSelfTraining");
+
     static JobEnd finished(Instant time) {
         return new JobEnd(Status.FINISHED, time, "");
     }
@@ -37,16 +46,36 @@ record JobEnd(Status status, Instant time, String cause) {
         });
     }
 
+    RunEnded event() {
+        return new RunEnded(status, time.toEpochMilli());
+    }
+
     /** Why a job failed, in one line. */
     static String failure(WorkflowClient client, WorkflowExecutionDescription run) {
+        return thrown(client, run)
+                .map(failure -> FailureCause.of(failure).message())
+                .orElse("");
+    }
+
+    /** Whether a job has failed in the activity that reads its request. */
+    static boolean failedAtOpening(WorkflowClient client, WorkflowExecutionDescription run) {
+        return run.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_FAILED
+                && thrown(client, run).stream()
+                        .flatMap(failure -> ExceptionUtils.getThrowableList(failure).stream())
+                        .takeWhile(cause -> !(cause instanceof ChildWorkflowFailure))
+                        .anyMatch(cause ->
+                                cause instanceof ActivityFailure step && OPENINGS.contains(step.getActivityType()));
+    }
+
+    private static Optional<WorkflowException> thrown(WorkflowClient client, WorkflowExecutionDescription run) {
         try {
             client.newUntypedWorkflowStub(WorkflowTargetOptions.newBuilder()
                             .setWorkflowExecution(run.getExecution())
                             .build())
                     .getResult(Object.class);
-            return "";
+            return Optional.empty();
         } catch (WorkflowException e) {
-            return FailureCause.of(e).message();
+            return Optional.of(e);
         }
     }
 }

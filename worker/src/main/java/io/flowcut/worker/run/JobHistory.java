@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
@@ -37,6 +38,11 @@ record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
 
     private <T> T read(Payloads arguments, int index, Class<T> type) {
         return client.getOptions().getDataConverter().fromPayloads(index, Optional.of(arguments), type, type);
+    }
+
+    /** Only a command records the state of the inputs. */
+    boolean wasSubmittedByCommand() {
+        return run.getWorkflowExecutionInfo().getMemo().containsFields(Memos.INPUTS);
     }
 
     Priority priority() {

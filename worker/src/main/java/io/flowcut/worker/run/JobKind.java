@@ -1,13 +1,14 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.worker.experiments.JobRun;
 import java.util.stream.Stream;
 
 /** Kinds of jobs, by the types of their workflows. */
 public enum JobKind {
-    LABELLING("label", "LabelVideos", "DatasetWorkflow"),
-    ASSEMBLING("assemble", "AssembleDataset", "AssemblyWorkflow"),
+    LABELLING(JobRun.LABELLING, "LabelVideos", "DatasetWorkflow"),
+    ASSEMBLING(JobRun.ASSEMBLING, "AssembleDataset", "AssemblyWorkflow"),
     TRAINING("train", "TrainModel", "TrainingWorkflow"),
-    SELF_TRAINING("self-train", "SelfTrain", "SelfTrain");
+    SELF_TRAINING(JobRun.SELF_TRAINING, "SelfTrain", "SelfTrain");
 
     /** What its MLflow runs are called. */
     final String verb;

@@ -22,6 +22,7 @@ import io.flowcut.workflows.assembly.AssemblyWorkflow;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.dataset.FailureReport;
+import io.flowcut.workflows.dataset.LabellingOverview;
 import io.flowcut.workflows.dataset.RunningVideo;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FailureCause;
@@ -56,6 +57,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,16 +67,32 @@ import org.slf4j.LoggerFactory;
 final class JobObserver {
     private static final Logger LOG = LoggerFactory.getLogger(JobObserver.class);
 
-    /** Videos in work that are asked one by one. */
-    private static final int MOST_ASKED = 50;
+    /** Videos in work that a status names. */
+    private static final int MOST_LISTED = 50;
+
+    /** With more videos in work, those that end show the progress well enough. */
+    private static final int MOST_FOLLOWED = 8;
 
     /** Videos in work whose running steps are looked at. */
     private static final int MOST_DESCRIBED = 4;
+
+    /** How much the workers are asked. */
+    enum Detail {
+        /** Nothing: the status is what the service alone knows. */
+        NONE,
+        /** The job, and its videos only if they are few. */
+        BRIEF,
+        /** The job, and each video that the status names. */
+        FULL
+    }
 
     private final WorkflowClient client;
     private final String id;
     private final WorkflowExecutionDescription execution;
     private final double price;
+    private final Detail detail;
+    private int queries;
+    private boolean large;
 
     // The parts of the status; each kind of job has only some of them.
     private String unit = "";
@@ -86,17 +104,32 @@ final class JobObserver {
     private @Nullable Training training;
     private @Nullable Work work;
 
-    JobObserver(WorkflowClient client, WorkflowExecutionDescription execution, double price) {
+    JobObserver(WorkflowClient client, WorkflowExecutionDescription execution, double price, Detail detail) {
         this.client = client;
         id = execution.getExecution().getWorkflowId();
         this.execution = execution;
         this.price = price;
+        this.detail = detail;
     }
 
-    /** @param ask whether the workers are asked; else it is what the service alone knows */
-    JobStatus status(boolean ask) {
+    /** The queries that {@link #status()} has sent. */
+    int queries() {
+        return queries;
+    }
+
+    /** Whether the job has more videos in work than a status names. */
+    boolean isLarge() {
+        return large;
+    }
+
+    private <T> T query(Supplier<T> question) {
+        queries++;
+        return question.get();
+    }
+
+    JobStatus status() {
         return switch (execution.getStatus()) {
-            case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running(ask);
+            case WORKFLOW_EXECUTION_STATUS_RUNNING, WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW -> running();
             case WORKFLOW_EXECUTION_STATUS_COMPLETED -> status("done", "", readResult());
             case WORKFLOW_EXECUTION_STATUS_CANCELED -> unfinished("cancelled", "");
             case WORKFLOW_EXECUTION_STATUS_TERMINATED -> unfinished("terminated", "");
@@ -120,13 +153,13 @@ final class JobObserver {
         this.perSecond = perSecond;
     }
 
-    private JobStatus running(boolean ask) {
+    private JobStatus running() {
         try {
             Optional<String> waiting = waiting(execution);
             if (waiting.isPresent()) {
                 return waits(waiting.get());
             }
-            if (!ask) {
+            if (detail == Detail.NONE) {
                 return status("running", "", JobStatus.NO_WORKER);
             }
             return switch (JobKind.of(execution.getWorkflowType())) {
@@ -176,11 +209,23 @@ final class JobObserver {
         }
     }
 
+    private LabellingOverview overview() {
+        try {
+            return query(
+                    () -> client.newUntypedWorkflowStub(id).query(LabellingOverview.QUERY, LabellingOverview.class));
+        } catch (WorkflowQueryException e) {
+            // A worker of an earlier release has answered, or the job is of one.
+            queries += 3;
+            return LabellingOverview.of(client.newWorkflowStub(DatasetWorkflow.class, id));
+        }
+    }
+
     private JobStatus labelling() {
-        DatasetWorkflow workflow = client.newWorkflowStub(DatasetWorkflow.class, id);
-        Progress whole = workflow.progress();
-        FailureReport failures = workflow.failures();
-        List<RunningVideo> running = workflow.runningVideos();
+        LabellingOverview overview = overview();
+        Progress whole = overview.progress();
+        FailureReport failures = overview.failures();
+        List<RunningVideo> running = overview.running();
+        large = running.size() > MOST_LISTED;
         List<WorkflowExecutionDescription> described = new ArrayList<>(List.of(execution));
         for (RunningVideo video : Iterables.limit(running, MOST_DESCRIBED)) {
             Optional<WorkflowExecutionDescription> child = describe(video.workflowId());
@@ -191,9 +236,10 @@ final class JobObserver {
             child.ifPresent(described::add);
         }
         List<GpuUse> uses = new ArrayList<>(List.of(whole.gpu()));
+        boolean asksVideos = detail == Detail.FULL || running.size() <= MOST_FOLLOWED;
         List<InWork> inWork = running.stream()
-                .limit(MOST_ASKED)
-                .map(video -> video(video, uses, running.indexOf(video) < MOST_DESCRIBED))
+                .limit(MOST_LISTED)
+                .map(video -> asksVideos ? video(video, uses, running.indexOf(video) < MOST_DESCRIBED) : unknown(video))
                 .toList();
         List<InWork> opened =
                 inWork.stream().filter(video -> video.frames() > 0).toList();
@@ -223,7 +269,7 @@ final class JobObserver {
         }
     }
 
-    /** Why a workflow waits for a newer worker, if it does. The service alone is asked: a worker that is too old cannot answer. */
+    /** Why a workflow waits for another worker, if it does. The service alone is asked: a worker that is too old cannot answer. */
     private Optional<String> waiting(WorkflowExecutionDescription workflow) {
         DataConverter converter = client.getOptions().getDataConverter();
         DescribeWorkflowExecutionResponse described = workflow.getRawDescription();
@@ -287,7 +333,7 @@ final class JobObserver {
     private InWork video(RunningVideo video, List<GpuUse> uses, boolean withPlan) {
         try {
             VideoWorkflow workflow = client.newWorkflowStub(VideoWorkflow.class, video.workflowId());
-            Progress part = workflow.progress();
+            Progress part = query(workflow::progress);
             if (!part.state().equals("done") && !part.state().equals("failed")) {
                 uses.add(part.gpu());
             }
@@ -298,13 +344,17 @@ final class JobObserver {
                     video.videoId(), part.state(), stage, frames, part.totalFrames(), withPlan ? plan(workflow) : null);
         } catch (WorkflowException | StatusRuntimeException e) {
             // It has not started yet, or has just ended.
-            return new InWork(video.videoId(), "running", "", 0, 0, null);
+            return unknown(video);
         }
     }
 
-    private static @Nullable VideoPlan plan(VideoWorkflow video) {
+    private static InWork unknown(RunningVideo video) {
+        return new InWork(video.videoId(), "running", "", 0, 0, null);
+    }
+
+    private @Nullable VideoPlan plan(VideoWorkflow video) {
         try {
-            return video.plan().orElse(null);
+            return query(video::plan).orElse(null);
         } catch (WorkflowQueryException e) {
             // A worker of a release without plans has answered.
             return null;
@@ -330,8 +380,7 @@ final class JobObserver {
     }
 
     private JobStatus training() {
-        TrainingProgress progress =
-                client.newWorkflowStub(TrainingWorkflow.class, id).training();
+        TrainingProgress progress = query(client.newWorkflowStub(TrainingWorkflow.class, id)::training);
         // Its workflow only knows of finished legs.
         Optional<LegHeartbeat> leg = heartbeat(execution, "TrainLeg", LegHeartbeat.class);
         Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
@@ -373,14 +422,14 @@ final class JobObserver {
     }
 
     private JobStatus assembling() {
-        Progress progress = client.newWorkflowStub(AssemblyWorkflow.class, id).progress();
+        Progress progress = query(client.newWorkflowStub(AssemblyWorkflow.class, id)::progress);
         count("steps", progress.done(), progress.total(), progress.done() / Math.max(seconds(), 1e-3));
         return status(progress.state(), progress.stage(), "");
     }
 
     /** As far as the stage at work is. What that takes of GPUs is in the status of its own workflow. */
     private JobStatus selfTraining() {
-        Progress whole = client.newWorkflowStub(SelfTrain.class, id).progress();
+        Progress whole = query(client.newWorkflowStub(SelfTrain.class, id)::progress);
         Optional<WorkflowExecutionDescription> child = Stream.of(SelfTrainStage.values())
                 .filter(stage -> stage.label().equals(whole.stage()))
                 .flatMap(stage -> Stream.of(stage.workflowId(id), SelfTrainStage.copyId(id)))
@@ -390,7 +439,10 @@ final class JobObserver {
         if (child.isEmpty()) {
             return status(whole.state(), whole.stage(), "");
         }
-        JobStatus part = new JobObserver(client, child.get(), price).status(/* ask= */ true);
+        JobObserver ofStage = new JobObserver(client, child.get(), price, detail);
+        JobStatus part = ofStage.status();
+        queries += ofStage.queries;
+        large = ofStage.large;
         if (part.stage().equals(JobStatus.WAITING)) {
             return waits(part.message());
         }

@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.flowcut.workflows.tracking.TrackJob;
+import io.temporal.api.enums.v1.WorkflowExecutionStatus;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowExecutionDescription;
 import io.temporal.common.Priority;
@@ -15,8 +16,7 @@ import io.temporal.common.converter.DataConverterException;
  */
 public record JobReport(
         @JsonUnwrapped JobStatus status, String output, int priority, String fairnessKey, String mlflowOwed) {
-    static JobReport of(WorkflowClient client, WorkflowExecutionDescription run, double price, boolean ask) {
-        JobStatus status = new JobObserver(client, run, price).status(ask);
+    static JobReport of(WorkflowClient client, WorkflowExecutionDescription run, JobStatus status) {
         JobHistory history = new JobHistory(client, run);
         Priority order = history.priority();
         try {
@@ -34,7 +34,10 @@ public record JobReport(
 
     private static String owed(WorkflowExecutionDescription tracking, JobKind kind, JobStatus status, String output) {
         Object trouble = tracking.getMemo(TrackJob.OWED, String.class);
-        if (trouble == null || trouble.equals("")) {
+        // A command terminates the tracking that it has finished itself.
+        if (trouble == null
+                || trouble.equals("")
+                || tracking.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_TERMINATED) {
             return "";
         }
         String results = kind == JobKind.TRAINING || kind == JobKind.SELF_TRAINING

@@ -7,7 +7,8 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.experiments.JobRuns;
+import io.flowcut.worker.experiments.JobRun;
+import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.service.TemporalService;
@@ -59,9 +60,8 @@ public record JobResult(
         return Location.of(history().output().orElseThrow());
     }
 
-    private JobTracker tracker(Location folder) {
-        return new JobTracker(
-                service.client(), files, tracking, folder, id, kind(), service.durable() ? Jobs.firstRun(run()) : "");
+    private JobTracker tracker() {
+        return new JobTracker(service.client(), files, tracking);
     }
 
     private <T> T as(Class<T> type) {
@@ -79,11 +79,11 @@ public record JobResult(
      */
     public boolean await(StopSignal stop) {
         JobWatch watch = new JobWatch(
-                service, id, listener, history().output().map(Location::of).map(this::tracker));
+                service, id, history().output().filter(JobStart::isPlace).orElse(""), listener, tracker());
         try {
             return watch.await(() -> stop.exitCode().isPresent());
         } finally {
-            watch.settle();
+            watch.settle(/* own= */ false);
         }
     }
 
@@ -187,8 +187,7 @@ public record JobResult(
      * @param unseen whether the run may be missing or unsent in this folder
      */
     private Optional<String> track(Location folder, RunSummary summary, boolean unseen) {
-        JobTracker tracker = tracker(folder);
-        JobRuns runs = tracker.runs();
+        JobRun run = tracker().run(id, service.durable() ? Jobs.firstRun(run()) : "", JobKind.LABELLING, folder);
         if (!service.durable()) {
             // On a Temporal service, this process has just tried again, and said what is left.
             as(LabelResult.class).warnings().stream()
@@ -196,16 +195,16 @@ public record JobResult(
                     .forEach(listener::warn);
         }
         try {
-            if (unseen && !runs.hasRecorded(summary)) {
-                tracking.record(folder, config.storage(), summary, tracker.workflow())
-                        .ifPresent(listener::warn);
-            } else if (unseen || tracking.price() > 0) {
-                if (tracking.price() > 0) {
-                    runs.addCost(summary.gpu().cost(tracking.price()));
-                }
-                tracker.deliver(() -> {}).warning(tracker::later).ifPresent(listener::warn);
+            if (unseen) {
+                run.finished(new LabellingRun(summary, folder)).ifPresent(listener::warn);
             }
-            return runs.hasServer() ? runs.page() : Optional.empty();
+            if (tracking.price() > 0) {
+                run.priced(summary.gpu().cost(tracking.price()));
+                if (tracking.hasServer()) {
+                    run.deliver(() -> {}).warning(run::later).ifPresent(listener::warn);
+                }
+            }
+            return tracking.hasServer() ? run.page() : Optional.empty();
         } catch (TrackingException e) {
             LOG.info("the page of the run is not known: {}", e.getMessage());
             return Optional.empty();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param job id of its workflow
  * @param state {@code running}, {@code paused}, {@code cancelling}, {@code done}, {@code failed}, {@code cancelled} or
  *     {@code terminated}
- * @param stage what it does now, or {@code waiting} for a newer worker; empty when it ended or no worker answers
+ * @param stage what it does now, or {@code waiting} for another worker; empty when it ended or no worker answers
  * @param startedAt ISO 8601 in UTC
  * @param seconds time since the start, or from start to end
  * @param unit what is counted: {@code frames} of labelling, {@code steps} of the others
@@ -44,7 +44,7 @@ public record JobStatus(
     /** The message when there is no worker to ask. */
     static final String NO_WORKER = "no worker answers at the moment";
 
-    /** The stage of a job that needs a newer worker; its message says why. */
+    /** The stage of a job that needs another worker than those that poll, such as a newer one; its message says why. */
     static final String WAITING = "waiting";
     /** The seconds for which a video that has just ended may be missing in the count. */
     private static final double MOMENT = 4;

@@ -1,5 +1,6 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -47,7 +48,7 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
             if (run.getCloseTime() == null) {
                 Optional<String> change = change(run, inputs, again);
                 if (change.isEmpty()) {
-                    job.start().handOver(Jobs.firstRun(run));
+                    job.start().handOver(Jobs.firstRun(run), Optional.empty());
                     return Jobs.Submitted.RUNNING;
                 }
                 cancelAndWait(change.get());
@@ -59,10 +60,12 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
                 return Jobs.Submitted.DONE;
             }
         }
+        Optional<JobContext> context =
+                job.service().durable() ? Optional.of(job.start().context()) : Optional.empty();
         job.start().begin(submission.opened(), inputs);
-        String firstRun = start(inputs);
+        String firstRun = start(inputs, context);
         if (job.service().durable()) {
-            job.start().handOver(firstRun);
+            job.start().handOver(firstRun, context);
         }
         return Jobs.Submitted.STARTED;
     }
@@ -132,7 +135,7 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
     }
 
     /** Returns the id of the workflow's run. */
-    private String start(Map<String, String> inputs) {
+    private String start(Map<String, String> inputs, Optional<JobContext> context) {
         Map<String, Object> memo = new HashMap<>(submission.options().getMemo());
         memo.putAll(inputs);
         WorkflowOptions options = WorkflowOptions.newBuilder(submission.options())
@@ -142,9 +145,7 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
                 .setPriority(order.orElseGet(Priority::getDefaultInstance))
                 .build();
         try {
-            return client().newUntypedWorkflowStub(submission.kind().workflow, options)
-                    .start(submission.arguments())
-                    .getRunId();
+            return new Jobs(client()).start(submission.kind().workflow, options, context, submission.arguments());
         } catch (WorkflowException | StatusRuntimeException e) {
             FlowCutException refusal = Jobs.refused("the job cannot be started", e);
             job.start().abandon(JobEnd.failed(refusal));

@@ -1,131 +1,161 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.step.ActivityBoundary;
+import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.training.experiments.OutputOutbox;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.mlflow.Pushed;
-import io.flowcut.mlflow.TrackingEvent.RunEnded;
-import io.flowcut.mlflow.TrackingEvent.RunStarted;
+import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
-import io.flowcut.worker.experiments.JobRuns;
+import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.tracking.TrackJob;
+import io.flowcut.workflows.tracking.TrackJobActivities;
 import io.flowcut.workflows.tracking.TrackedJob;
+import io.temporal.activity.Activity;
 import io.temporal.client.WorkflowClient;
-import java.util.HashMap;
+import io.temporal.client.WorkflowExecutionDescription;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.commons.lang3.StringUtils;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Tells MLflow what only an observer of a job knows: how far it is, and how it ended where it could not say so itself. {@link TrackJob} does that on a worker, and so does a
- * command that watches, which may be the only one to know the server.
+ * Observes a job, and tells its {@link JobRun} what the job cannot say itself: how far it is, and how it ended without a result. It also keeps and frees the job's claim.
+ * {@link TrackJob} does that on a worker, and so does a command that waits for the job, which may be the only one to know the MLflow server.
  */
-final class JobTracker {
+public final class JobTracker {
+    /** How long {@link TrackJob} finally waits for each query. */
+    static final Duration OF_A_QUERY = Duration.ofSeconds(25);
+
+    /** Less than the time between two checks, so each of them renews the claim. */
+    private static final Duration RENEWAL = Duration.ofSeconds(20);
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobTracker.class);
+
     private final WorkflowClient client;
     private final FileSystem files;
     private final RunTracking tracking;
-    private final Location folder;
-    private final String id;
-    private final JobKind kind;
-    private final Optional<WorkflowRun> workflow;
-    private final JobRuns runs;
 
-    /** @param firstRun empty where no Temporal service keeps the job */
-    JobTracker(
-            WorkflowClient client,
-            FileSystem files,
-            RunTracking tracking,
-            Location folder,
-            String id,
-            JobKind kind,
-            String firstRun) {
+    JobTracker(WorkflowClient client, FileSystem files, RunTracking tracking) {
         this.client = client;
         this.files = files;
         this.tracking = tracking;
-        this.folder = folder;
-        this.id = id;
-        this.kind = kind;
-        workflow = Optional.of(firstRun)
+    }
+
+    /** The activity of {@link TrackJob}. */
+    public static TrackJobActivities activity(FileSystem files, Map<String, String> environment) {
+        return job -> {
+            WorkflowClient client = Activity.getExecutionContext().getWorkflowClient();
+            JobTracker tracker = new JobTracker(client, files, new RunTracking(environment));
+            return ActivityBoundary.call(progress -> tracker.check(job, () -> progress.finished(0)));
+        };
+    }
+
+    JobRun run(TrackedJob job, JobKind kind) {
+        return run(job.id(), job.firstRun(), kind, Location.of(job.output()));
+    }
+
+    /** @param firstRun empty where no Temporal service keeps the job */
+    JobRun run(String id, String firstRun, JobKind kind, Location folder) {
+        Optional<WorkflowRun> workflow = Optional.of(firstRun)
                 .filter(run -> !run.isEmpty())
                 .map(run -> new WorkflowRun(client.getOptions().getNamespace(), id, run));
-        runs = tracking.of(files, folder, kind == JobKind.SELF_TRAINING);
+        return tracking.of(files, folder, kind.verb, workflow);
     }
 
-    JobRuns runs() {
-        return runs;
+    /** One check of {@link TrackJob}. */
+    TrackedJob check(TrackedJob job, Runnable alive) {
+        Optional<WorkflowExecutionDescription> described = new Jobs(client).lastRun(job.id(), job.firstRun());
+        Optional<Instant> closed = described.isPresent()
+                ? Optional.ofNullable(described.get().getCloseTime())
+                : Optional.of(job.endedMillis() > 0 ? Instant.ofEpochMilli(job.endedMillis()) : Instant.now());
+        String owed;
+        try {
+            if (closed.isEmpty()) {
+                return checkRunning(job, described.orElseThrow());
+            }
+            Pushed pushed = settle(job, described, alive);
+            pushed.leftOut().forEach(line -> LOG.warn("job {}: {}", job.id(), line));
+            owed = pushed.trouble().orElse("");
+        } catch (TrackingException | FlowCutException e) {
+            owed = FlowCutException.oneLine(String.valueOf(e.getMessage()));
+        }
+        long ended = closed.map(Instant::toEpochMilli).orElse(0L);
+        return new TrackedJob(job.id(), job.firstRun(), job.output(), job.run(), job.renewedMillis(), ended, owed, 0);
     }
 
-    Optional<WorkflowRun> workflow() {
-        return workflow;
+    private TrackedJob checkRunning(TrackedJob job, WorkflowExecutionDescription described) {
+        long now = System.currentTimeMillis();
+        long renewed = job.renewedMillis();
+        if (now - renewed > RENEWAL.toMillis()) {
+            claim(job).ifPresent(claim -> claim.renew(files));
+            renewed = now;
+        }
+        JobKind kind = JobKind.of(described.getWorkflowType());
+        Optional<TrackedJob.Run> run = job.run();
+        long askAfter = job.askAfterMillis();
+        String owed = job.owed();
+        if (showsProgress(kind) && now >= askAfter) {
+            JobObserver observer = new JobObserver(client, described, 0, JobObserver.Detail.BRIEF);
+            JobStatus status = observer.status();
+            Duration age = Duration.ofSeconds((long) status.seconds());
+            askAfter = now
+                    + JobFollower.pause(observer.queries(), observer.isLarge(), age, OF_A_QUERY)
+                            .toMillis();
+            try {
+                run = show(job, kind, status, now);
+                owed = "";
+            } catch (TrackingException e) {
+                owed = FlowCutException.oneLine(String.valueOf(e.getMessage()));
+            }
+        }
+        return new TrackedJob(job.id(), job.firstRun(), job.output(), run, renewed, 0, owed, askAfter);
     }
 
-    /** @param inputs a digest of all that the job was given */
-    void begin(String name, long startMillis, String inputs) {
-        runs.begin(started(name, startMillis), inputs);
-    }
-
-    private RunStarted started(String name, long startMillis) {
-        return tracking.started(
-                kind.verb,
-                name,
-                startMillis,
-                Map.of(),
-                Map.of(
-                        OutputOutbox.OUTPUT_TAG,
-                        folder.uri(),
-                        OutputOutbox.DESCRIPTION_TAG,
-                        output(),
-                        "flowcut.dataset",
-                        name));
-    }
-
-    private String output() {
-        return "The output folder is " + Markdown.longCode(folder.toString()) + ".";
-    }
-
-    /** Whether there is anything to show. A training sends its curves itself. */
-    boolean shows() {
-        return runs.hasServer() && kind != JobKind.TRAINING;
+    /** A training sends its curves itself. */
+    boolean showsProgress(JobKind kind) {
+        return tracking.hasServer() && kind != JobKind.TRAINING;
     }
 
     /**
      * Sends the counts of a job to its run, and returns that run.
      *
-     * @param known what the last call returned, which saves reading the outbox
+     * @param askedMillis a time before the job was asked for its status
      * @throws TrackingException when the server does not take them
      */
-    Optional<TrackedJob.Run> show(JobStatus status, Optional<TrackedJob.Run> known) {
-        JobStatus.Videos videos = status.videos();
+    Optional<TrackedJob.Run> show(TrackedJob job, JobKind kind, JobStatus status, long askedMillis) {
+        // Before its claim, an open run in the folder is that of another job.
+        if (!status.open()
+                || (job.run().isEmpty()
+                        && !job.firstRun().isEmpty()
+                        && claim(job).isEmpty())) {
+            return job.run();
+        }
         Map<String, Number> metrics = new LinkedHashMap<>();
-        Map<String, String> tags = new HashMap<>();
+        String done = "";
         if (kind == JobKind.LABELLING) {
-            if (videos == null || (status.open() && videos.done() == videos.total())) {
-                // The final counts may be on their way, and must not be overtaken.
-                return known;
+            JobStatus.Videos videos = status.videos();
+            if (videos == null || videos.done() == videos.total()) {
+                // The job may be past the end that its run will have.
+                return job.run();
             }
             metrics.putAll(counts(status, videos));
-            String verdict = "**%s:** %s, %d skipped."
-                    .formatted(
-                            StringUtils.capitalize(status.state()),
-                            Markdown.share(videos.done(), videos.total(), "video"),
-                            videos.failed());
-            tags.putAll(runs.described(verdict + "\n\n" + output(), workflow));
+            done = Markdown.share(videos.done(), videos.total(), "video") + ", " + videos.failed() + " skipped.";
         } else if (kind == JobKind.SELF_TRAINING && status.total() > 0) {
             metrics.put("progress/" + status.stage() + "/" + status.unit(), status.done());
         }
-        Optional<TrackedJob.Run> run = known.or(runs::open);
-        if (run.isPresent()
-                && (known.isEmpty() || runs.show(run.get(), tags, metrics).isEmpty())) {
-            Optional<String> trouble = runs.pushTop().trouble();
-            if (runs.show(run.get(), tags, metrics).isEmpty()) {
-                throw new TrackingException(trouble.orElse("the server does not have the run"));
-            }
-        }
-        return run;
+        return run(job, kind).running(new JobRun.Progress(status.state(), done, metrics, askedMillis), job.run());
     }
 
     private Map<String, Number> counts(JobStatus status, JobStatus.Videos videos) {
@@ -142,14 +172,82 @@ final class JobTracker {
         return metrics;
     }
 
-    /** Ends the runs that a job has left open, and frees its folder. */
+    /**
+     * Ends the runs of a job that has ended on a Temporal service, frees its folder, and sends what waits.
+     *
+     * @param described empty where an outage has outlasted the service's retention
+     */
+    Pushed settle(TrackedJob job, Optional<WorkflowExecutionDescription> described, Runnable alive) {
+        // A job that is not known any more may have been one with stages.
+        JobKind kind = described.map(run -> JobKind.of(run.getWorkflowType())).orElse(JobKind.SELF_TRAINING);
+        JobEnd end = described
+                .flatMap(run -> JobEnd.of(client, run))
+                .orElseGet(() -> JobEnd.stopped(Instant.now(), "its Temporal service has lost the job"));
+        if (job.output().isEmpty()
+                || described.filter(run -> wasNeverOpened(job, run)).isPresent()) {
+            return described.map(run -> neverOpened(job, kind, run, end)).orElse(Pushed.NOTHING);
+        }
+        // Without its claim, open runs are those of a later job.
+        claim(job).ifPresent(claim -> end(claim, end));
+        return deliver(job, kind, alive);
+    }
+
+    /** Sends what waits of a job that has ended. */
+    Pushed deliver(TrackedJob job, JobKind kind, Runnable alive) {
+        JobRun run = run(job, kind);
+        if (!tracking.hasServer()) {
+            return isExpected() && run.hasUnsent() ? noServer() : Pushed.NOTHING;
+        }
+        Pushed pushed = run.deliver(alive);
+        if (pushed.trouble().isEmpty()) {
+            job.run().ifPresent(run::restoreEnd);
+        }
+        return pushed;
+    }
+
+    /** A job that begins again opens its request once more, and a command has claimed the folder for its job. Both have a run in their folder. */
+    private boolean wasNeverOpened(TrackedJob job, WorkflowExecutionDescription run) {
+        return run.getExecution().getRunId().equals(job.firstRun())
+                && !new JobHistory(client, run).wasSubmittedByCommand()
+                && JobEnd.failedAtOpening(client, run);
+    }
+
+    private Pushed neverOpened(TrackedJob job, JobKind kind, WorkflowExecutionDescription run, JobEnd end) {
+        if (!tracking.hasServer()) {
+            return isExpected() ? noServer() : Pushed.NOTHING;
+        }
+        Optional<Location> output =
+                Optional.of(job.output()).filter(uri -> !uri.isEmpty()).map(Location::of);
+        try (WorkFolder work = new WorkFolder()) {
+            return run(job.id(), job.firstRun(), kind, Location.of(work.path()))
+                    .neverOpened(output, run.getStartTime().toEpochMilli(), end.event(), end.cause());
+        }
+    }
+
+    /** Whether whoever opened the job knew an MLflow server. A worker that knows none then leaves the delivery to another one. */
+    private static boolean isExpected() {
+        return JobContext.current().filter(JobContext::tracked).isPresent();
+    }
+
+    private static Pushed noServer() {
+        String trouble = "the worker on " + Claim.Holder.THIS.host() + " has no " + Tracking.URI_VARIABLE;
+        return new Pushed(Map.of(), 0, List.of(trouble), List.of());
+    }
+
+    /** Ends the runs that the owner of a claim has left open, and frees its folder. */
     void end(Claim claim, JobEnd end) {
+        release(claim, run -> run.ended(claim.owner().sinceMillis(), end.event(), end.cause()));
+    }
+
+    /** Removes a claim that came with the copy of a folder. Its job and its runs belong to the original. */
+    void removeCopy(Claim claim) {
+        release(claim, JobRun::copied);
+    }
+
+    private void release(Claim claim, Consumer<JobRun> last) {
+        Claim.Owner owner = claim.owner();
         try {
-            runs.end(
-                    started(new JobOutput(folder).name(), claim.owner().sinceMillis()),
-                    new RunEnded(end.status(), end.time().toEpochMilli()),
-                    end.cause(),
-                    workflow);
+            last.accept(run(owner.job(), owner.firstRun(), owner.kind(), claim.folder()));
         } catch (TrackingException e) {
             // A damaged outbox must not block the folder.
             files.delete(claim.file());
@@ -158,24 +256,9 @@ final class JobTracker {
         files.delete(claim.file());
     }
 
-    /** The same for a job on a Temporal service, unless that was done. Without its claim, open runs are those of a later job. */
-    void end(JobEnd end) {
-        workflow.flatMap(run -> Claim.ofJob(files, folder, run.runId())).ifPresent(claim -> end(claim, end));
-    }
-
-    /** Asks the Temporal service whether the job has ended. */
-    Optional<JobEnd> ended() {
-        return workflow.flatMap(run -> new Jobs(client).lastRun(id, run.runId()))
-                .flatMap(run -> JobEnd.of(client, run));
-    }
-
-    /** Sends all that waits, where a server is named. */
-    Pushed deliver(Runnable alive) {
-        return runs.hasServer() ? runs.push(alive) : Pushed.NOTHING;
-    }
-
-    /** What a user is told of a trouble that has left something in the outbox. */
-    String later(String trouble) {
-        return OutputOutbox.later(trouble, folder);
+    private Optional<Claim> claim(TrackedJob job) {
+        return job.output().isEmpty()
+                ? Optional.empty()
+                : Claim.ofJob(files, Location.of(job.output()), job.firstRun());
     }
 }

@@ -1,16 +1,23 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.service.Pollers;
 import io.flowcut.worker.service.TemporalService;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.tracking.TrackJob;
 import io.flowcut.workflows.tracking.TrackedJob;
+import io.temporal.client.WorkflowExecutionDescription;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,22 +25,26 @@ import org.slf4j.LoggerFactory;
 final class JobWatch {
     private static final Logger LOG = LoggerFactory.getLogger(JobWatch.class);
     private static final long LOOK_MILLISECONDS = 50;
-    private static final long TICK_NANOSECONDS = TimeUnit.SECONDS.toNanos(1);
     private static final long MLFLOW_NANOSECONDS = TimeUnit.SECONDS.toNanos(30);
 
     private final TemporalService service;
-    private final String id;
     private final Job.Listener listener;
-    private final Optional<JobTracker> tracker;
-    private CompletableFuture<Optional<TrackedJob.Run>> sending = CompletableFuture.completedFuture(Optional.empty());
+    private final JobKind kind;
+    private final JobTracker tracker;
+    private final JobFollower follower;
+    private volatile TrackedJob job;
+    private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
     private long nextSending = System.nanoTime();
 
-    /** @param tracker empty where the job names no output folder */
-    JobWatch(TemporalService service, String id, Job.Listener listener, Optional<JobTracker> tracker) {
+    /** @param output URI of its folder; empty where the job names none */
+    JobWatch(TemporalService service, String id, String output, Job.Listener listener, JobTracker tracker) {
         this.service = service;
-        this.id = id;
         this.listener = listener;
         this.tracker = tracker;
+        WorkflowExecutionDescription run = new Jobs(service.client()).describe(id);
+        kind = JobKind.of(run.getWorkflowType());
+        job = TrackedJob.of(id, service.durable() ? Jobs.firstRun(run) : "", output, System.currentTimeMillis());
+        follower = new JobFollower(service.client(), id, 0, service.durable());
     }
 
     /**
@@ -42,23 +53,22 @@ final class JobWatch {
      * @throws FlowCutException with the cause of a failed job
      */
     boolean await(BooleanSupplier stop) {
-        // A stub by id alone asks the run that is at work, also after the workflow continued as new.
-        CompletableFuture<Object> result =
-                service.client().newUntypedWorkflowStub(id).getResultAsync(Object.class);
-        long next = System.nanoTime();
+        CompletableFuture<Object> result = result();
         try {
-            while (!result.isDone()) {
-                if (stop.getAsBoolean()) {
-                    return false;
-                }
-                if (System.nanoTime() - next >= 0) {
+            while (true) {
+                while (!result.isDone()) {
+                    if (stop.getAsBoolean()) {
+                        return false;
+                    }
                     tell();
-                    next = System.nanoTime() + TICK_NANOSECONDS;
+                    Thread.sleep(LOOK_MILLISECONDS);
                 }
-                Thread.sleep(LOOK_MILLISECONDS);
+                if (!result.isCompletedExceptionally() || !wasReset()) {
+                    result.get();
+                    return true;
+                }
+                result = result();
             }
-            result.get();
-            return true;
         } catch (ExecutionException e) {
             throw failure(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
@@ -70,38 +80,72 @@ final class JobWatch {
         }
     }
 
-    /** Once a job on a Temporal service has ended, does what {@link TrackJob} would do a moment later, or cannot do without a server. */
-    void settle() {
-        tracker.ifPresent(job -> deliver(job, () -> {
-            Optional<JobEnd> end = job.ended();
-            end.ifPresent(job::end);
-            return end.isPresent();
-        }));
+    /** A stub by id alone asks the run that is at work, also after the workflow continued as new. */
+    private CompletableFuture<Object> result() {
+        return service.client().newUntypedWorkflowStub(job.id()).getResultAsync(Object.class);
+    }
+
+    /** A reset terminates the run that was waited for, and the job goes on in another one. */
+    private boolean wasReset() {
+        return service.durable()
+                && described().filter(run -> run.getCloseTime() == null).isPresent();
+    }
+
+    private Optional<WorkflowExecutionDescription> described() {
+        return new Jobs(service.client()).lastRun(job.id(), job.firstRun());
+    }
+
+    /**
+     * Once the job has ended, does what {@link TrackJob} would do a moment later, or cannot do without a server or a worker.
+     *
+     * @param own whether this command has opened the job, and so knows the MLflow server if the job expects one
+     */
+    void settle(boolean own) {
+        warnOfTrouble(() -> {
+            if (!service.durable()) {
+                // The job has just tried to send its run, and says what is left.
+                job.run().ifPresent(tracker.run(job, kind)::restoreEnd);
+                return Pushed.NOTHING;
+            }
+            Optional<WorkflowExecutionDescription> ended = described().filter(run -> run.getCloseTime() != null);
+            if (ended.isEmpty()) {
+                return Pushed.NOTHING;
+            }
+            Pushed pushed = tracker.settle(job, ended, () -> {});
+            if (own && pushed.trouble().isEmpty() && !Pollers.hasWorker(service.client(), TaskQueues.CPU)) {
+                new Jobs(service.client()).endTracking(job.firstRun());
+            }
+            return pushed;
+        });
     }
 
     /** Sends what waits of a job that has ended with this process. */
     void deliver() {
-        tracker.ifPresent(job -> deliver(job, () -> true));
+        warnOfTrouble(() -> tracker.deliver(job, kind, () -> {}));
     }
 
-    private void deliver(JobTracker job, BooleanSupplier ended) {
+    private void warnOfTrouble(Supplier<Pushed> sending) {
+        UnaryOperator<String> later = trouble -> job.output().isEmpty()
+                ? "tracking: " + trouble
+                : tracker.run(job, kind).later(trouble);
         try {
-            if (ended.getAsBoolean()) {
-                job.deliver(() -> {}).warning(job::later).ifPresent(listener::warn);
-            }
+            sending.get().warning(later).ifPresent(listener::warn);
         } catch (TrackingException | FlowCutException e) {
-            listener.warn(job.later(String.valueOf(e.getMessage())));
+            listener.warn(later.apply(String.valueOf(e.getMessage())));
         }
     }
 
     private void tell() {
-        JobStatus status;
+        long asked = System.currentTimeMillis();
         try {
-            status = new Jobs(service.client()).status(id);
+            follower.poll().ifPresent(status -> tell(status, asked));
         } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.SERVICE);
             LOG.debug("no progress is known at the moment: {}", e.toString());
-            return;
         }
+    }
+
+    private void tell(JobStatus status, long askedMillis) {
         boolean waiting = status.stage().equals(JobStatus.WAITING);
         if (waiting && !service.durable()) {
             throw FlowCutException.config(
@@ -109,18 +153,21 @@ final class JobWatch {
         }
         if (waiting || status.message().isEmpty()) {
             listener.progress(status);
-            tracker.filter(JobTracker::shows).ifPresent(job -> send(job, status));
+            if (tracker.showsProgress(kind)) {
+                send(status, askedMillis);
+            }
         }
     }
 
     /** The display does not wait for the server. */
-    private void send(JobTracker job, JobStatus status) {
-        if (status.open() && sending.isDone() && System.nanoTime() - nextSending >= 0) {
+    private void send(JobStatus status, long askedMillis) {
+        if (sending.isDone() && System.nanoTime() - nextSending >= 0) {
             nextSending = System.nanoTime() + MLFLOW_NANOSECONDS;
-            sending = sending.thenApplyAsync(run -> job.show(status, run)).exceptionally(failure -> {
-                LOG.debug("not shown in MLflow: {}", failure.toString());
-                return Optional.empty();
-            });
+            sending = CompletableFuture.runAsync(() -> job = job.with(tracker.show(job, kind, status, askedMillis)))
+                    .exceptionally(failure -> {
+                        LOG.debug("not shown in MLflow: {}", failure.toString());
+                        return null;
+                    });
         }
     }
 

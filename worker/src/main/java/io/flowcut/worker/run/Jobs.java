@@ -1,5 +1,7 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.step.JobContext;
+import io.flowcut.worker.service.JobContexts;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
@@ -66,8 +68,12 @@ public final class Jobs {
         DONE
     }
 
-    /** Starts the workflow that follows a job, unless that has been done. Its short steps go before those of jobs. */
-    void track(TrackedJob job) {
+    /**
+     * Starts the workflow that follows a job, unless that has been done. Its short steps go before those of jobs.
+     *
+     * @param context empty where the job was opened by another process
+     */
+    void track(TrackedJob job, Optional<JobContext> context) {
         WorkflowOptions options = WorkflowOptions.newBuilder()
                 .setWorkflowId(TrackJob.id(job.firstRun()))
                 .setTaskQueue(TaskQueues.CPU)
@@ -78,8 +84,7 @@ public final class Jobs {
                         .build())
                 .build();
         try {
-            client.newUntypedWorkflowStub(TrackJob.class.getSimpleName(), options)
-                    .start(job);
+            start(TrackJob.class.getSimpleName(), options, context, job);
         } catch (WorkflowExecutionAlreadyStarted e) {
             LOG.debug("job {} is tracked already", job.id());
         } catch (WorkflowException | StatusRuntimeException e) {
@@ -87,13 +92,41 @@ public final class Jobs {
         }
     }
 
+    /** Starts a workflow, and returns the id of its run. */
+    String start(String type, WorkflowOptions options, Optional<JobContext> context, Object... arguments) {
+        WorkflowStub workflow = client.newUntypedWorkflowStub(type, options);
+        return context.map(given ->
+                        workflow.signalWithStart(JobContexts.SIGNAL, JobContexts.signal(client, given), arguments))
+                .orElseGet(() -> workflow.start(arguments))
+                .getRunId();
+    }
+
+    /** Ends the tracking of a job whose command has done all of it. Without a worker, that workflow would stay open for ever. */
+    void endTracking(String firstRun) {
+        try {
+            client.newUntypedWorkflowStub(TrackJob.id(firstRun))
+                    .terminate("the job's command has finished its tracking");
+        } catch (WorkflowException | StatusRuntimeException e) {
+            LOG.debug("the tracking of {} has ended, or is left to the next worker", firstRun, e);
+        }
+    }
+
     /** The status with all that a person may want to know beside it. */
     public JobReport report(String id) {
-        return JobReport.of(client, describe(id), price, /* ask= */ true);
+        return report(describe(id), JobObserver.Detail.FULL);
+    }
+
+    /** The same for a status that is known. */
+    public JobReport report(JobStatus status) {
+        return JobReport.of(client, describe(status.job()), status);
+    }
+
+    private JobReport report(WorkflowExecutionDescription run, JobObserver.Detail detail) {
+        return JobReport.of(client, run, new JobObserver(client, run, price, detail).status());
     }
 
     public JobStatus status(String id) {
-        return new JobObserver(client, describe(id), price).status(/* ask= */ true);
+        return new JobObserver(client, describe(id), price, JobObserver.Detail.FULL).status();
     }
 
     /** How far all jobs are, the latest first. When no worker answers for one of them, the others are not asked. */
@@ -101,7 +134,7 @@ public final class Jobs {
         List<JobReport> jobs = new ArrayList<>();
         boolean ask = true;
         for (String id : ids(most)) {
-            JobReport job = JobReport.of(client, describe(id), price, ask);
+            JobReport job = report(describe(id), ask ? JobObserver.Detail.BRIEF : JobObserver.Detail.NONE);
             ask &= !job.status().message().equals(JobStatus.NO_WORKER);
             jobs.add(job);
         }
@@ -132,6 +165,11 @@ public final class Jobs {
                 && find(StringUtils.substringBeforeLast(id, "/"))
                         .filter(parent -> JobKind.of(parent.getWorkflowType()) == JobKind.SELF_TRAINING)
                         .isPresent();
+    }
+
+    /** Tells a job that an application has started what holds for all its steps. */
+    void tell(String id, JobContext context) {
+        tell(id, "cannot be told", job -> job.signal(JobContexts.SIGNAL, JobContexts.signal(client, context)));
     }
 
     /** Holds a job, and its videos in work, until it is resumed. */

@@ -5,8 +5,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.worker.service.EmbeddedService;
+import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.temporal.client.WorkflowClient;
@@ -23,7 +25,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,12 +58,33 @@ final class OutputOwnership implements AutoCloseable {
         this.files = files;
         this.folder = folder;
         this.client = client;
-        String service = EmbeddedService.serves(client)
+        boolean embedded = EmbeddedService.serves(client);
+        String service = embedded
                 ? ""
                 : Sha256.of(client.getWorkflowServiceStubs().getOptions().getTarget() + "/"
                         + client.getOptions().getNamespace());
         owner = new Claim.Owner(
-                job, kind, System.currentTimeMillis(), service, "", Claim.Holder.THIS, /* finished= */ false);
+                job,
+                kind,
+                System.currentTimeMillis(),
+                service,
+                "",
+                Claim.Holder.THIS,
+                /* finished= */ false,
+                embedded ? "" : new ServiceSetup(client).namespaceId(),
+                folder.uri());
+    }
+
+    /** Is told of the claims of others. */
+    interface Rivals {
+        /** Removes a claim that has outlived its job. */
+        void ended(Claim claim, JobEnd end);
+
+        /** Removes a claim that was copied with its folder. */
+        void copied(Claim claim);
+
+        /** The owner has been cancelled, and needs a worker to end. */
+        void cancelled(String job);
     }
 
     /** What the claim of another owner means for this one. */
@@ -72,21 +94,29 @@ final class OutputOwnership implements AutoCloseable {
 
     private record Ended(JobEnd end) implements Verdict {}
 
-    /** @param mayPass whether a short wait may show that the folder is free */
-    private record Taken(String why, boolean mayPass) implements Verdict {}
+    private record Copied() implements Verdict {}
+
+    /**
+     * @param mayPass whether a short wait may show that the folder is free
+     * @param cancelled the owner, if it only needs a worker to end
+     */
+    private record Taken(String why, boolean mayPass, Optional<String> cancelled) implements Verdict {
+        Taken(String why, boolean mayPass) {
+            this(why, mayPass, Optional.empty());
+        }
+    }
 
     /**
      * Takes the folder.
      *
-     * @param ended is given each claim that has outlived its job, and removes it
      * @param notes is told of a wait
      * @throws FlowCutException of type Config that names the job which owns the folder
      */
-    Claim take(BiConsumer<Claim, JobEnd> ended, Consumer<String> notes) {
+    Claim take(Rivals others, Consumer<String> notes) {
         Instant deadline = Instant.now().plus(PATIENCE);
         for (boolean first = true; ; first = false) {
             Claim own = hold();
-            Map<Claim, Verdict> rivals = Maps.toMap(rivals(own), this::judge);
+            Map<Claim, Verdict> rivals = Maps.toMap(rivals(own), rival -> judge(rival, own));
             Optional<Taken> taken = rivals.values().stream()
                     .filter(Taken.class::isInstance)
                     .map(Taken.class::cast)
@@ -97,7 +127,9 @@ final class OutputOwnership implements AutoCloseable {
                 Future<?> unused = renewal.scheduleWithFixedDelay(this::renew, period, period, TimeUnit.SECONDS);
                 rivals.forEach((claim, verdict) -> {
                     if (verdict instanceof Ended dead) {
-                        ended.accept(claim, dead.end());
+                        others.ended(claim, dead.end());
+                    } else if (verdict instanceof Copied) {
+                        others.copied(claim);
                     }
                 });
                 return own;
@@ -107,6 +139,7 @@ final class OutputOwnership implements AutoCloseable {
             if (!taken.get().mayPass() || Instant.now().isAfter(deadline)) {
                 throw FlowCutException.config(message);
             }
+            taken.get().cancelled().ifPresent(others::cancelled);
             if (first) {
                 notes.accept(message + "; waiting");
             }
@@ -151,8 +184,31 @@ final class OutputOwnership implements AutoCloseable {
                 .findFirst();
     }
 
-    private Verdict judge(Claim claim) {
+    private Verdict judge(Claim claim, Claim own) {
+        if (isCopy(claim, own)) {
+            return new Copied();
+        }
         return claim.owner().firstRun().isEmpty() ? judgeProcess(claim) : judgeJob(claim);
+    }
+
+    /**
+     * Whether a claim was made on another folder that is still there. A folder that was moved has taken its job's runs along, and one that is reached by a second path
+     * shows this process's own claim under both.
+     */
+    private boolean isCopy(Claim claim, Claim own) {
+        String claimed = claim.owner().folder();
+        if (claimed.isEmpty() || !claim.folder().equals(folder) || claimed.equals(owner.folder())) {
+            return false;
+        }
+        try {
+            Location original = Location.of(claimed);
+            return files.isFolder(original.resolve(OutputNames.OWN))
+                    && !files.isFile(original.resolve(OutputNames.CLAIMS)
+                            .resolve(own.file().name()));
+        } catch (FlowCutException e) {
+            LOG.info("it is not known whether {} is a copy of {}: {}", folder, claimed, e.getMessage());
+            return false;
+        }
     }
 
     private Verdict judgeJob(Claim claim) {
@@ -166,16 +222,29 @@ final class OutputOwnership implements AutoCloseable {
         if (other.finished()) {
             return new Ended(JobEnd.finished(claim.renewed()));
         }
-        if (other.service().equals(owner.service())
-                || (durable && other.job().equals(owner.job()))
-                || claim.isOlderThan(JOB_LEASE)) {
+        boolean sameJob = durable && other.job().equals(owner.job());
+        // The service may have been started anew without its data. The workers of another one would renew the claim.
+        Duration lease = sameJob ? PROCESS_LEASE : JOB_LEASE;
+        if (isOfThisService(other) || claim.isOlderThan(lease)) {
             return new Ended(JobEnd.stopped(claim.renewed(), "its Temporal service has lost the job"));
         }
         return new Taken(
                 "the job " + other.job()
                         + ", whose Temporal service this command does not use; if that job has ended, delete "
                         + claim.file(),
-                /* mayPass= */ false);
+                sameJob && !wasRenewed(claim));
+    }
+
+    /** The address has to do where either side does not know the id of its namespace. */
+    private boolean isOfThisService(Claim.Owner other) {
+        boolean known = !other.namespaceId().isEmpty() && !owner.namespaceId().isEmpty();
+        return known
+                ? other.namespaceId().equals(owner.namespaceId())
+                : other.service().equals(owner.service());
+    }
+
+    private boolean wasRenewed(Claim claim) {
+        return !claim.renewed().equals(firstSeen.computeIfAbsent(claim.file(), file -> claim.renewed()));
     }
 
     private Verdict judgeRun(WorkflowExecutionDescription run) {
@@ -186,7 +255,9 @@ final class OutputOwnership implements AutoCloseable {
         }
         if (run.getRawDescription().getWorkflowExtendedInfo().getCancelRequested()) {
             return new Taken(
-                    "the job " + job + ", which is being cancelled and needs a worker to end", /* mayPass= */ true);
+                    "the job " + job + ", which is being cancelled and needs a worker to end",
+                    /* mayPass= */ true,
+                    Optional.of(job));
         }
         return job.equals(owner.job())
                 ? new SameJob()
@@ -199,11 +270,10 @@ final class OutputOwnership implements AutoCloseable {
     private Verdict judgeProcess(Claim claim) {
         Claim.Owner other = claim.owner();
         Claim.Holder process = other.process();
-        boolean here = process.host().equals(Claim.Holder.THIS.host());
-        Optional<Claim.Holder> found =
-                ProcessHandle.of(process.pid()).filter(any -> here).map(Claim.Holder::of);
-        boolean alive = found.equals(Optional.of(process))
-                || !claim.renewed().equals(firstSeen.computeIfAbsent(claim.file(), file -> claim.renewed()));
+        boolean here = process.isHere();
+        Optional<Long> found =
+                ProcessHandle.of(process.pid()).filter(any -> here).map(Claim.Holder::start);
+        boolean alive = found.equals(Optional.of(process.startMillis())) || wasRenewed(claim);
         if ((here && found.isEmpty()) || claim.isOlderThan(PROCESS_LEASE)) {
             // It may have started its job just before it died.
             return running(other.job())

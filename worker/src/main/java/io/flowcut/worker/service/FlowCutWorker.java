@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -38,11 +39,19 @@ public final class FlowCutWorker implements AutoCloseable {
     /**
      * A worker on all queues that belongs to one run in one process.
      *
+     * @param jobs the ids of the jobs whose steps it takes on a Temporal service; they may be added after its start
      * @param diskFull is told the message of each step that meets a full disk
      */
     public FlowCutWorker(
-            TemporalService service, ArtifactStore store, WorkerConfig config, Steps steps, Consumer<String> diskFull) {
-        this(service.client(), new QueueWorkers(setup(service, store), diskFull), List.of());
+            TemporalService service, WorkerConfig config, Steps steps, Set<String> jobs, Consumer<String> diskFull) {
+        this(
+                service.client(),
+                new QueueWorkers(
+                        setup(service, steps.store()),
+                        steps.store(),
+                        service.durable() ? Optional.of(new OwnJob(service.client(), jobs)) : Optional.empty(),
+                        diskFull),
+                List.of());
         workers.addTo(factory, config, EnumSet.allOf(WorkerQueue.class), Optional.empty(), steps);
     }
 

@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.observability.AroundActivities;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -29,7 +30,10 @@ import io.temporal.worker.WorkerOptions;
 import io.temporal.worker.tuning.ActivitySlotInfo;
 import io.temporal.worker.tuning.CompositeTuner;
 import io.temporal.worker.tuning.FixedSizeSlotSupplier;
+import io.temporal.worker.tuning.SlotPermit;
 import io.temporal.worker.tuning.SlotReleaseContext;
+import io.temporal.worker.tuning.SlotReserveContext;
+import io.temporal.worker.tuning.SlotSupplierFuture;
 import io.temporal.worker.tuning.WorkerTuner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +77,8 @@ final class QueueWorkers extends AroundActivities {
 
     private final Consumer<String> diskFull;
     private final Setup setup;
+    private final StepGate gate;
+    private final boolean ofCommand;
     private final SlotCount slotsOfAll = new SlotCount();
     private final DeviceGuard guard = new DeviceGuard(this::polls, this::takeNoMoreWork);
     private final IdleTimer idle = new IdleTimer();
@@ -81,9 +87,14 @@ final class QueueWorkers extends AroundActivities {
     private final List<Worker> beginners = new ArrayList<>();
     private final List<ClosingSlots> beginning = new ArrayList<>();
 
-    /** @param diskFull is told the message of each activity that meets a full disk, on the activity's thread */
-    QueueWorkers(Setup setup, Consumer<String> diskFull) {
+    /**
+     * @param own the job of a command on a Temporal service; empty for a worker, and on the embedded service
+     * @param diskFull is told the message of each activity that meets a full disk, on the activity's thread
+     */
+    QueueWorkers(Setup setup, ArtifactStore store, Optional<OwnJob> own, Consumer<String> diskFull) {
         this.setup = setup;
+        gate = new StepGate(store, own);
+        ofCommand = own.isPresent();
         this.diskFull = diskFull;
     }
 
@@ -91,7 +102,8 @@ final class QueueWorkers extends AroundActivities {
     List<WorkerInterceptor> interceptors() {
         List<WorkerInterceptor> all = new ArrayList<>(List.of(guard, this, new NewerWorker()));
         if (setup == Setup.CLUSTER) {
-            all.add(Capacity.countedBy(slotsOfAll::last));
+            // The gate is outside of the others, so a refused step does not count as work.
+            all.addAll(List.of(Capacity.countedBy(slotsOfAll::last), new JobContexts(), new ResetJobs(), gate));
         } else if (setup == Setup.ALONE_WITH_S3) {
             all.add(Capacity.offering(VIDEOS_BESIDE_S3));
         }
@@ -128,11 +140,9 @@ final class QueueWorkers extends AroundActivities {
             slotsOfAll.follow(factory, config.effectiveSlots());
         }
         for (WorkerQueue queue : polled) {
-            ClosingSlots slots = new ClosingSlots(slots(queue, config));
+            ClosingSlots slots = new ClosingSlots(slots(queue, config), factory, queue.taskQueue());
             beginning.add(slots);
-            WorkerOptions.Builder options = options()
-                    .setWorkerTuner(slots.tuner())
-                    .setIdentity(SlotCount.identity(factory.getWorkflowClient(), slots(queue, config)));
+            WorkerOptions.Builder options = options(factory, slots);
             if (queue == WorkerQueue.TRAINING) {
                 // It may take hours: a heartbeat that is refused tells it to leave a checkpoint to another worker.
                 options.setAllowActivityHeartbeatDuringShutdown(false);
@@ -161,7 +171,11 @@ final class QueueWorkers extends AroundActivities {
         }
         if (polled.contains(WorkerQueue.GPU) || polled.contains(WorkerQueue.ONDEMAND)) {
             // Its queue dies with the scratch folder, so that it needs no versions.
-            add(factory, steps.hostQueue(), options().setMaxConcurrentActivityExecutionSize(HOST_SLOTS), steps);
+            add(
+                    factory,
+                    steps.hostQueue(),
+                    options(factory, new ClosingSlots(HOST_SLOTS, factory, steps.hostQueue())),
+                    steps);
         }
     }
 
@@ -181,8 +195,18 @@ final class QueueWorkers extends AroundActivities {
         return worker;
     }
 
-    private static WorkerOptions.Builder options() {
-        return WorkerOptions.newBuilder()
+    private WorkerOptions.Builder options(WorkerFactory factory, ClosingSlots slots) {
+        String process = factory.getWorkflowClient().getOptions().getIdentity();
+        WorkerOptions.Builder options = WorkerOptions.newBuilder();
+        if (ofCommand) {
+            // Each poll that is open when the command begins to rest takes one more step of another job.
+            options.setMaxConcurrentActivityTaskPollers(1);
+        }
+        return options.setWorkerTuner(slots.tuner())
+                .setIdentity(SlotCount.identity(
+                        ofCommand ? Pollers.ofCommand(process) : process,
+                        slots.getMaximumSlots().orElseThrow()))
+
                 // Without a sign of life the service would give a step away that is being finished.
                 .setAllowActivityHeartbeatDuringShutdown(true)
                 .setDefaultDeadlockDetectionTimeout(DEADLOCK_TIMEOUT.toMillis())
@@ -248,14 +272,30 @@ final class QueueWorkers extends AroundActivities {
      * The activities that may be in work from a queue at a time. The SDK lets several pollers wait for a slot, and suspending the
      * worker does not stop those: each would still take a chunk when a slot is free. Once closed, no slot becomes free.
      */
-    private static final class ClosingSlots extends FixedSizeSlotSupplier<ActivitySlotInfo> {
+    private final class ClosingSlots extends FixedSizeSlotSupplier<ActivitySlotInfo> {
         /** The SDK's own number for what a worker does besides. */
         private static final int OTHERS = 200;
 
+        private final WorkerFactory factory;
+        private final String queue;
         private volatile boolean closed;
 
-        ClosingSlots(int slots) {
+        ClosingSlots(int slots, WorkerFactory factory, String queue) {
             super(slots);
+            this.factory = factory;
+            this.queue = queue;
+        }
+
+        @Override
+        public SlotSupplierFuture reserveSlot(SlotReserveContext<ActivitySlotInfo> context) throws Exception {
+            gate.awaitTurn(queue, factory::isShutdown);
+            return super.reserveSlot(context);
+        }
+
+        /** By this, a workflow gives a step straight to its own process, which might refuse it again and again. */
+        @Override
+        public Optional<SlotPermit> tryReserveSlot(SlotReserveContext<ActivitySlotInfo> context) {
+            return gate.hasRefused() ? Optional.empty() : super.tryReserveSlot(context);
         }
 
         WorkerTuner tuner() {

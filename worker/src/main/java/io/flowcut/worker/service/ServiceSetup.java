@@ -13,6 +13,7 @@ import io.temporal.api.enums.v1.WorkerDeploymentVersionStatus;
 import io.temporal.api.operatorservice.v1.AddSearchAttributesRequest;
 import io.temporal.api.operatorservice.v1.ListSearchAttributesRequest;
 import io.temporal.api.workflowservice.v1.DeleteWorkerDeploymentVersionRequest;
+import io.temporal.api.workflowservice.v1.DescribeNamespaceRequest;
 import io.temporal.api.workflowservice.v1.DescribeWorkerDeploymentRequest;
 import io.temporal.api.workflowservice.v1.SetWorkerDeploymentCurrentVersionRequest;
 import io.temporal.client.WorkflowClient;
@@ -48,6 +49,20 @@ public final class ServiceSetup {
                 .setGrpcMetadataProviders(stubs.getOptions().getGrpcMetadataProviders())
                 .setGrpcClientInterceptors(stubs.getOptions().getGrpcClientInterceptors())
                 .validateAndBuildWithDefaults());
+    }
+
+    /** The id that the service has given the namespace; empty where this connection may not ask. */
+    public String namespaceId() {
+        try {
+            var question = DescribeNamespaceRequest.newBuilder().setNamespace(namespace);
+            return stubs.blockingStub()
+                    .describeNamespace(question.build())
+                    .getNamespaceInfo()
+                    .getId();
+        } catch (StatusRuntimeException e) {
+            log.debug("the id of the namespace is not known: {}", e.getMessage());
+            return "";
+        }
     }
 
     /** Our search attributes that the namespace lacks, or holds with another type. */

@@ -3,10 +3,7 @@ package io.flowcut.worker.service;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.workflows.TaskQueues;
 import io.grpc.StatusRuntimeException;
-import io.temporal.api.enums.v1.TaskQueueType;
 import io.temporal.api.taskqueue.v1.PollerInfo;
-import io.temporal.api.taskqueue.v1.TaskQueue;
-import io.temporal.api.workflowservice.v1.DescribeTaskQueueRequest;
 import io.temporal.client.WorkflowClient;
 import io.temporal.worker.WorkerFactory;
 import java.util.concurrent.Executors;
@@ -32,8 +29,8 @@ final class SlotCount {
     private boolean warned;
 
     /** The name under which a worker with so many slots polls. */
-    static String identity(WorkflowClient client, int slots) {
-        return client.getOptions().getIdentity() + " slots=" + slots;
+    static String identity(String process, int slots) {
+        return process + " slots=" + slots;
     }
 
     private static int slotsOf(String identity, int otherwise) {
@@ -62,9 +59,9 @@ final class SlotCount {
 
     private void count(WorkflowClient client, int slotsEach) {
         try {
-            // A worker whose slots are all taken polls for no activities, but still for workflow tasks.
-            int cpu = slots(client, slotsEach, TaskQueues.CPU, TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW);
-            int gpu = slots(client, slotsEach, TaskQueues.GPU, TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY);
+
+            int cpu = slots(client, slotsEach, TaskQueues.CPU);
+            int gpu = slots(client, slotsEach, TaskQueues.GPU);
             slots = Math.max(slotsEach, Math.max(cpu, gpu));
             warned = false;
         } catch (StatusRuntimeException e) {
@@ -75,19 +72,8 @@ final class SlotCount {
         }
     }
 
-    private static int slots(WorkflowClient client, int slotsEach, String queue, TaskQueueType type) {
-        DescribeTaskQueueRequest question = DescribeTaskQueueRequest.newBuilder()
-                .setNamespace(client.getOptions().getNamespace())
-                .setTaskQueue(TaskQueue.newBuilder().setName(queue))
-                .setTaskQueueType(type)
-                .build();
-        return client
-                .getWorkflowServiceStubs()
-                .blockingStub()
-                .withDeadlineAfter(PERIOD_SECONDS, TimeUnit.SECONDS)
-                .describeTaskQueue(question)
-                .getPollersList()
-                .stream()
+    private static int slots(WorkflowClient client, int slotsEach, String queue) {
+        return Pollers.of(client, queue).stream()
                 .map(PollerInfo::getIdentity)
                 .distinct()
                 .mapToInt(identity -> slotsOf(identity, slotsEach))

@@ -28,11 +28,12 @@ final class WorkerReadiness implements AutoCloseable {
     private final Storage storage;
     private final ScheduledExecutorService prober =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("readiness"));
-    private final QueueWorkers workers = new QueueWorkers(QueueWorkers.Setup.CLUSTER, this::suspend);
+    private final QueueWorkers workers;
     private Optional<String> trouble = Optional.of("starting");
 
     WorkerReadiness(Storage storage) {
         this.storage = storage;
+        workers = new QueueWorkers(QueueWorkers.Setup.CLUSTER, storage.artifacts(), Optional.empty(), this::suspend);
     }
 
     /** The workers that it watches over. */

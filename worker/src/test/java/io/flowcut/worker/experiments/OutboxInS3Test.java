@@ -3,7 +3,6 @@ package io.flowcut.worker.experiments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.WorkFolder;
@@ -12,7 +11,6 @@ import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
-import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.plugin.FlowCutPlugin;
@@ -185,7 +183,7 @@ class OutboxInS3Test {
         for (String file : List.of(OutputNames.SUMMARY, OutputNames.REPORT, OutputNames.PREVIEW)) {
             Files.writeString(left.resolve(file), "{}");
         }
-        new RunTracking(Map.of()).record(Location.of(left), StorageConfig.DEFAULT, RunTrackingTest.SUMMARY);
+        RunTrackingTest.finish(new RunTracking(Map.of()), left, RunTrackingTest.SUMMARY);
 
         assertThat(push("pod", output)).contains("sent 7 events");
         assertThat(artifacts("label my videos", "")).hasSize(3);

@@ -3,11 +3,13 @@ package io.flowcut.worker.experiments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.mlflow.Outbox;
 import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
@@ -24,8 +26,10 @@ import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,10 +64,32 @@ public class RunTrackingTest {
     @TempDir
     Path out;
 
+    public static Optional<String> finish(RunTracking tracking, Path out, RunSummary summary) {
+        return tracking.of(DiskFiles.FAST, Location.of(out), JobRun.LABELLING, Optional.empty())
+                .finished(new LabellingRun(summary, Location.of(out)));
+    }
+
+    @Test
+    void aResultThatIsToldTwiceIsRecordedOnce() {
+        RunTracking tracking = new RunTracking(Map.of());
+        JobRun run = tracking.of(DiskFiles.FAST, Location.of(out), JobRun.LABELLING, Optional.empty());
+        run.begun("my videos", Instant.parse(SUMMARY.startedAt()).toEpochMilli(), "inputs");
+        finish(tracking, out, SUMMARY);
+        run.priced(3);
+        Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
+        List<Outbox.Entry> once = outbox.all(outbox.runs().get(0));
+
+        finish(tracking, out, SUMMARY);
+        run.priced(3);
+        run.ended(0, new RunEnded(TrackingEvent.Status.KILLED, 1), "told late");
+
+        assertThat(outbox.runs()).hasSize(1);
+        assertThat(outbox.all(outbox.runs().get(0))).isEqualTo(once);
+    }
+
     @Test
     void withoutAServerARunWaitsInTheOutbox() {
-        assertThat(new RunTracking(Map.of()).record(Location.of(out), StorageConfig.DEFAULT, SUMMARY))
-                .isEmpty();
+        assertThat(finish(new RunTracking(Map.of()), out, SUMMARY)).isEmpty();
         Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
         assertThat(outbox.runs()).hasSize(1);
         List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
@@ -83,8 +109,8 @@ public class RunTrackingTest {
                 .hasEntrySatisfying(
                         "mlflow.note.content", text -> assertThat(text).contains("3 tracks", out.toString()));
         assertThat(((MetricsLogged) events.get(2).event()).points())
-                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 14))
-                .contains(new MetricPoint("framesPerTrack", 20, 1795478412500L, 14))
+                .contains(new MetricPoint("steps/flow/seconds", 3.5, 1795478412500L, 44))
+                .contains(new MetricPoint("framesPerTrack", 20, 1795478412500L, 44))
                 .noneMatch(point -> point.key().equals("steps/flow/reused"));
     }
 
@@ -92,7 +118,7 @@ public class RunTrackingTest {
     void doubtsAreCountedByCauseAndTheWorstAreNamedInATag() {
         Doubt doubt = new Doubt("noTracks", List.of(new FrameRange(0, 40)), 1, "no object was found", "Try this");
         RunSummary doubted = Settings.with(SUMMARY, Map.of("doubts", DoubtRanking.NONE.with("walk", List.of(doubt))));
-        new RunTracking(Map.of()).record(Location.of(out), StorageConfig.DEFAULT, doubted);
+        finish(new RunTracking(Map.of()), out, doubted);
         Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
         List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));
         assertThat(((RunStarted) events.get(0).event()).tags())
@@ -106,7 +132,7 @@ public class RunTrackingTest {
     @Test
     void theEstimateOfAReviewGoesToTheRunOfItsLabelsOnce() {
         RunTracking tracking = new RunTracking(Map.of());
-        tracking.record(Location.of(out), StorageConfig.DEFAULT, SUMMARY);
+        finish(tracking, out, SUMMARY);
         Estimate estimate = new Estimate("2026-01-02", Estimate.Share.of(9, 10), null);
         for (int review = 0; review < 2; review++) {
             assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, estimate))
@@ -123,8 +149,7 @@ public class RunTrackingTest {
     @Test
     void aServerThatIsDownIsReportedAndLosesNothing() {
         RunTracking tracking = new RunTracking(Map.of(Tracking.URI_VARIABLE, "http://127.0.0.1:1"));
-        assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, SUMMARY)
-                        .orElseThrow())
+        assertThat(finish(tracking, out, SUMMARY).orElseThrow())
                 .contains("http://127.0.0.1:1")
                 .contains("flowcut tracking push " + out);
         Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));

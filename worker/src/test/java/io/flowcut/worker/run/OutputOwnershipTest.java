@@ -2,12 +2,15 @@ package io.flowcut.worker.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.error.FlowCutException;
@@ -39,7 +42,23 @@ class OutputOwnershipTest {
 
     private OutputOwnership take(FileSystem files, Location out, String job, JobKind kind) {
         OutputOwnership ownership = new OutputOwnership(files, out, service.client(), job, kind);
-        ownership.take((claim, end) -> ended.add(claim.owner().job() + ": " + end.cause()), note -> {});
+        OutputOwnership.Rivals rivals = new OutputOwnership.Rivals() {
+            @Override
+            public void ended(Claim claim, JobEnd end) {
+                ended.add(claim.owner().job() + ": " + end.cause());
+            }
+
+            @Override
+            public void copied(Claim claim) {
+                ended.add(claim.owner().job() + ": copied");
+            }
+
+            @Override
+            public void cancelled(String job) {
+                ended.add(job + ": cancelled");
+            }
+        };
+        ownership.take(rivals, note -> {});
         return ownership;
     }
 
@@ -51,7 +70,7 @@ class OutputOwnershipTest {
         return Claim.write(
                         DiskFiles.FAST,
                         Location.of(folder),
-                        new Claim.Owner("earlier", JobKind.TRAINING, 0, service, run, process, false))
+                        new Claim.Owner("earlier", JobKind.TRAINING, 0, service, run, process, false, "", ""))
                 .file()
                 .path()
                 .orElseThrow();
@@ -75,10 +94,42 @@ class OutputOwnershipTest {
 
     @Test
     void aKilledProcessLosesItsFolderAtOnceOnThisMachineAndAfterItsLeaseElsewhere() throws IOException {
-        leave("", "", new Claim.Holder(Claim.Holder.THIS.host(), Integer.MAX_VALUE, 0));
-        age(leave("", "", new Claim.Holder("elsewhere", 1, 0)), OutputOwnership.PROCESS_LEASE);
+        leave("", "", new Claim.Holder(Claim.Holder.THIS.host(), Integer.MAX_VALUE, 0, Claim.Holder.THIS.machine()));
+        age(leave("", "", new Claim.Holder("elsewhere", 1, 0, "")), OutputOwnership.PROCESS_LEASE);
         take("", "next", JobKind.LABELLING).close();
         assertThat(ended).hasSize(2).containsOnly("earlier: its process was killed");
+    }
+
+    @Test
+    void aHostOfTheSameNameIsNotTakenForThisOne() {
+        assertThat(Claim.Holder.THIS.isHere()).isTrue();
+        assertThat(new Claim.Holder("localhost", 1, 0, "").isHere()).isFalse();
+        assumeThat(Claim.Holder.THIS.machine()).isNotEmpty();
+        assertThat(new Claim.Holder(Claim.Holder.THIS.host(), 1, 0, "another machine").isHere())
+                .isFalse();
+    }
+
+    @Test
+    void aClaimThatCannotBeReadIsNamed() throws IOException {
+        Path link = Files.createDirectories(folder.resolve(OutputNames.CLAIMS)).resolve("gone.json");
+        Files.createSymbolicLink(link, folder.resolve("nowhere"));
+        assertThatThrownBy(() -> take("", "next", JobKind.LABELLING)).hasMessageStartingWith(link + ": is listed");
+    }
+
+    @Test
+    void aCopyOfAFolderIsFreeButASecondPathToItIsNot() throws IOException {
+        try (OutputOwnership original = take("original", "first", JobKind.LABELLING)) {
+            Path claims = Files.createDirectories(folder.resolve("copy").resolve(OutputNames.CLAIMS));
+            for (Path claim : FileTree.files(folder.resolve("original"))) {
+                Files.copy(claim, claims.resolve(claim.getFileName()));
+            }
+            take("copy", "second", JobKind.LABELLING).close();
+            assertThat(ended).containsExactly("first: copied");
+
+            Files.createSymbolicLink(folder.resolve("link"), folder.resolve("original"));
+            assertThatThrownBy(() -> take("link", "third", JobKind.LABELLING))
+                    .hasMessageContaining("belongs to the job first");
+        }
     }
 
     @Test

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.TestData;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.experiments.RunTrackingTest;
+import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.tracking.TrackedJob;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -78,19 +83,31 @@ class RealTrackingTest {
             "",
             null);
 
-    private JobTracker begin(RunTracking tracking, String inputs) {
-        JobTracker job = new JobTracker(null, DiskFiles.FAST, tracking, Location.of(out), "job", JobKind.LABELLING, "");
-        job.begin("my videos", System.currentTimeMillis(), inputs);
-        return job;
+    private JobRun begin(RunTracking tracking, String inputs) {
+        JobRun run = tracking.of(DiskFiles.FAST, Location.of(out), JobRun.LABELLING, Optional.empty());
+        run.begun("my videos", System.currentTimeMillis(), inputs);
+        return run;
     }
 
-    private void stop(JobTracker job) {
-        Claim claim = Claim.write(
-                DiskFiles.FAST,
-                Location.of(out),
-                new Claim.Owner("job", JobKind.LABELLING, 0, "", "", Claim.Holder.THIS, false));
-        job.end(claim, JobEnd.stopped(Instant.now(), "by the test"));
-        job.deliver(() -> {});
+    private TrackedJob.Run show(RunTracking tracking, long askedMillis) {
+        TrackedJob job = TrackedJob.of("job", "", Location.of(out).uri(), 0);
+        return new JobTracker(null, DiskFiles.FAST, tracking)
+                .show(job, JobKind.LABELLING, AT_WORK, askedMillis)
+                .orElseThrow();
+    }
+
+    private void finish(RunTracking tracking) throws Exception {
+        for (String file : List.of("run.json", "report.html", "labels.png")) {
+            Files.writeString(out.resolve(file), file);
+        }
+        RunSummary summary = Settings.with(
+                RunTrackingTest.SUMMARY, Map.of("startedAt", Instant.now().toString()));
+        assertThat(RunTrackingTest.finish(tracking, out, summary)).isEmpty();
+    }
+
+    private static void stop(JobRun run) {
+        run.ended(0, JobEnd.stopped(Instant.now(), "").event(), "by the test");
+        run.deliver(() -> {});
     }
 
     private static String status(String experiment) throws Exception {
@@ -108,8 +125,8 @@ class RealTrackingTest {
     @Test
     void aJobAtWorkIsSeenInTheRunThatItsEndCompletes() throws Exception {
         RunTracking tracking = tracking("completed");
-        JobTracker job = begin(tracking, "a");
-        job.show(AT_WORK, Optional.empty());
+        JobRun job = begin(tracking, "a");
+        show(tracking, System.currentTimeMillis());
 
         assertThat(status("completed")).isEqualTo("RUNNING");
         assertThat(metrics("completed"))
@@ -131,21 +148,15 @@ class RealTrackingTest {
                         "expectedCost",
                         6.0));
 
-        for (String file : List.of("run.json", "report.html", "labels.png")) {
-            Files.writeString(out.resolve(file), file);
-        }
-        assertThat(tracking.record(
-                        Location.of(out),
-                        StorageConfig.DEFAULT,
-                        Settings.with(
-                                RunTrackingTest.SUMMARY,
-                                Map.of("startedAt", Instant.now().toString()))))
-                .isEmpty();
+        finish(tracking);
+        job.priced(3.5);
+        job.deliver(() -> {});
+
         assertThat(server.runs("completed")).hasSize(1);
         assertThat(status("completed")).isEqualTo("FINISHED");
         JsonNode info = server.runs("completed").at("/0/info");
         assertThat(info.get("run_name").asText()).isEqualTo("label my videos");
-        assertThat(job.runs().page().orElseThrow())
+        assertThat(job.page().orElseThrow())
                 .contains("/runs/" + info.get("run_id").asText());
         assertThat(metrics("completed")).contains(Map.entry("gpuQueueSeconds", 3.5), Map.entry("cost", 3.5));
         JsonNode artifacts = server.get(
@@ -156,13 +167,53 @@ class RealTrackingTest {
     }
 
     @Test
+    void aLiveCountThatArrivesAfterTheFinalOneChangesNothing() throws Exception {
+        RunTracking tracking = tracking("late");
+        JobRun job = begin(tracking, "a");
+        long asked = System.currentTimeMillis();
+        TrackedJob.Run run = show(tracking, asked);
+        finish(tracking);
+        String finished = server.runs("late").toString();
+        // An observer has found the run open, and its requests come after those of the end. Its clock is fast, too.
+        server.post(
+                "/api/2.0/mlflow/runs/update",
+                "{\"status\":\"RUNNING\",\"run_id\":" + server.runs("late").at("/0/info/run_id") + "}");
+        job.running(
+                new JobRun.Progress("running", "1 of 4 videos", Map.of("videos", 1), asked + 30_000), Optional.of(run));
+        assertThat(server.runs("late").toString()).contains("**Running:** 1 of 4");
+
+        job.restoreEnd(run);
+
+        assertThat(metrics("late")).containsEntry("videos", 2.0);
+        assertThat(status("late")).isEqualTo("FINISHED");
+        assertThat(List.of(finished, server.runs("late").toString()))
+                .allSatisfy(state -> assertThat(state).contains("**Done** in").doesNotContain("**Running"));
+    }
+
+    @Test
+    void aCopyOfTheFolderFromBeforeTheEndLeavesTheFinishedRunAsItIs(@TempDir Path copy) throws Exception {
+        RunTracking tracking = tracking("copied");
+        begin(tracking, "a");
+        Path outbox = Files.createDirectories(copy.resolve(OutputNames.TRACKING));
+        for (Path file : FileTree.files(out.resolve(OutputNames.TRACKING))) {
+            Files.copy(file, outbox.resolve(file.getFileName()));
+        }
+        finish(tracking);
+        JsonNode finished = server.runs("copied");
+
+        stop(tracking.of(DiskFiles.FAST, Location.of(copy), JobRun.LABELLING, Optional.empty()));
+
+        assertThat(server.runs("copied")).isEqualTo(finished);
+    }
+
+    @Test
     void aStoppedJobEndsItsRunWhichOnlyTheSameInputsResume() throws Exception {
         RunTracking tracking = tracking("left");
         stop(begin(tracking, "a"));
         assertThat(status("left")).isEqualTo("KILLED");
         assertThat(server.runs("left").toString()).contains("by the test");
 
-        JobTracker resumed = begin(tracking, "a");
+        JobRun resumed = begin(tracking, "a");
         assertThat(server.runs("left").findValuesAsText("status")).containsExactly("RUNNING");
         assertThat(server.runs("left").toString()).doesNotContain("by the test");
 

@@ -12,31 +12,45 @@ import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.Jobs;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.api.history.v1.ActivityTaskStartedEventAttributes;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.api.workflow.v1.PendingActivityInfo;
+import io.temporal.api.workflowservice.v1.ResetWorkflowExecutionRequest;
 import io.temporal.client.WorkflowClient;
+import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
+import io.temporal.client.schedules.Schedule;
+import io.temporal.client.schedules.ScheduleActionExecutionStartWorkflow;
+import io.temporal.client.schedules.ScheduleActionStartWorkflow;
+import io.temporal.client.schedules.ScheduleClient;
+import io.temporal.client.schedules.ScheduleHandle;
+import io.temporal.client.schedules.ScheduleOptions;
+import io.temporal.client.schedules.ScheduleSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.commons.lang3.function.FailableRunnable;
 
 /** A Temporal server's jobs, workers and store of one test. */
 final class Cluster implements AutoCloseable {
@@ -119,6 +133,60 @@ final class Cluster implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of(arguments));
         QUICK.forEach(setting -> all.addAll(List.of("--set", setting)));
         return all;
+    }
+
+    /** The same settings for a request. */
+    static Map<String, Object> quickSettings() {
+        return QUICK.stream()
+                .map(setting -> setting.split("="))
+                .collect(Collectors.toMap(setting -> setting[0], setting -> Integer.valueOf(setting[1])));
+    }
+
+    /** Starts a command in a process of its own, which ends with this cluster. */
+    void begin(String... arguments) {
+        workers.add(ProgramProcess.start(folder, arguments[0], environmentOfNextWorker(), List.of(arguments)));
+    }
+
+    /** Makes a schedule of Temporal start a request once, and returns the id of that job. */
+    String trigger(LabelRequest request) throws Exception {
+        String id = "nightly-" + UUID.randomUUID();
+        ScheduleActionStartWorkflow action = ScheduleActionStartWorkflow.newBuilder()
+                .setWorkflowType("LabelVideos")
+                .setArguments(request)
+                .setOptions(WorkflowOptions.newBuilder()
+                        .setWorkflowId(id)
+                        .setTaskQueue(TaskQueues.CPU)
+                        .build())
+                .build();
+        ScheduleHandle schedule = ScheduleClient.newInstance(client.getWorkflowServiceStubs())
+                .createSchedule(
+                        id,
+                        Schedule.newBuilder()
+                                .setAction(action)
+                                .setSpec(ScheduleSpec.newBuilder().build())
+                                .build(),
+                        ScheduleOptions.newBuilder().setTriggerImmediately(true).build());
+        eventually(() ->
+                assertThat(schedule.describe().getInfo().getRecentActions()).isNotEmpty());
+        return ((ScheduleActionExecutionStartWorkflow)
+                        schedule.describe().getInfo().getRecentActions().get(0).getAction())
+                .getWorkflowId();
+    }
+
+    /** Whether the latest run of a job has opened its request, or has failed to; empty until that is known. */
+    Optional<Boolean> opening(String job) {
+        List<HistoryEvent> events = history(job);
+        boolean opens = events.stream()
+                .anyMatch(event -> event.getActivityTaskScheduledEventAttributes()
+                        .getActivityType()
+                        .getName()
+                        .equals("OpenLabels"));
+        return events.stream()
+                .filter(event -> opens
+                        && (event.hasActivityTaskCompletedEventAttributes()
+                                || event.hasWorkflowExecutionFailedEventAttributes()))
+                .map(HistoryEvent::hasActivityTaskCompletedEventAttributes)
+                .findFirst();
     }
 
     /** Submits inputs; returns the id of the job. */
@@ -357,6 +425,35 @@ final class Cluster implements AutoCloseable {
             // Each question costs the server and a worker some of the time that the job needs.
             Thread.sleep(150);
         }
+    }
+
+    static void eventually(FailableRunnable<Exception> assertion) throws Exception {
+        Instant deadline = Instant.now().plus(Duration.ofMinutes(3));
+        while (true) {
+            try {
+                assertion.run();
+                return;
+            } catch (AssertionError e) {
+                if (Instant.now().isAfter(deadline)) {
+                    throw e;
+                }
+                Thread.sleep(500);
+            }
+        }
+    }
+
+    /** Resets the latest run of a job to the end of one of its workflow tasks, as Temporal's own tools do. */
+    void reset(String job, long event) {
+        client.getWorkflowServiceStubs()
+                .blockingStub()
+                .resetWorkflowExecution(ResetWorkflowExecutionRequest.newBuilder()
+                        .setNamespace("default")
+                        .setWorkflowExecution(
+                                client.newUntypedWorkflowStub(job).describe().getExecution())
+                        .setWorkflowTaskFinishEventId(event)
+                        .setReason("by the test")
+                        .setRequestId(UUID.randomUUID().toString())
+                        .build());
     }
 
     /** Frames that steps of chunks computed in all workers, those included that were lost or begun in vain. */

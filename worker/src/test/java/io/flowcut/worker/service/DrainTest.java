@@ -15,6 +15,7 @@ import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
 import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
+import io.flowcut.workflows.video.VideoActivities.Planned;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoSource;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -160,8 +162,7 @@ class DrainTest {
         });
         WorkerConfig oneAtATime = new WorkerConfig(1, 30, 0, "", "");
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker =
-                        new FlowCutWorker(service, new MemoryStore(), oneAtATime, steps.steps(), full -> {})) {
+                FlowCutWorker worker = new FlowCutWorker(service, oneAtATime, steps.steps(), Set.of(), full -> {})) {
             WorkerFactory others = WorkerFactory.newInstance(service.client());
             others.newWorker("test").registerWorkflowImplementationTypes(ChunksImpl.class);
             others.start();
@@ -183,8 +184,8 @@ class DrainTest {
     void aStepInWorkIsFinishedAndNotGivenToAnotherWorker() throws Exception {
         SlowProbe steps = new SlowProbe(() -> {});
         try (EmbeddedService service = new EmbeddedService();
-                FlowCutWorker worker = new FlowCutWorker(
-                        service, new MemoryStore(), WorkerConfig.DEFAULT, steps.steps(), full -> {})) {
+                FlowCutWorker worker =
+                        new FlowCutWorker(service, WorkerConfig.DEFAULT, steps.steps(), Set.of(), full -> {})) {
             worker.start();
             VideoWorkflow workflow = service.client()
                     .newWorkflowStub(

@@ -13,6 +13,7 @@ import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.LabelVideos;
+import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.api.query.v1.WorkflowQuery;
@@ -93,7 +94,7 @@ class JobsTest {
         WorkflowClient client = server.client();
         try (Cluster cluster = new Cluster(server, folder)) {
             // One of an earlier release, which is taken to have the one slot of the CPU worker, and a larger one.
-            for (String identity : List.of("one", SlotCount.identity(client, 3))) {
+            for (String identity : List.of("one", SlotCount.identity("larger", 3))) {
                 var poll = PollActivityTaskQueueRequest.newBuilder()
                         .setNamespace("default")
                         .setTaskQueue(TaskQueue.newBuilder().setName(TaskQueues.GPU))
@@ -110,7 +111,9 @@ class JobsTest {
 
             assertThat(cluster.result(job).exitCode()).isZero();
             assertThat(client.fetchHistory(job).getEvents().stream()
-                            .takeWhile(event -> !event.hasWorkflowExecutionSignaledEventAttributes())
+                            .takeWhile(event -> !event.getWorkflowExecutionSignaledEventAttributes()
+                                    .getSignalName()
+                                    .equals(VideoWorkflow.ENDED_SIGNAL))
                             .filter(HistoryEvent::hasStartChildWorkflowExecutionInitiatedEventAttributes))
                     .as("videos begun before the first has ended")
                     .hasSize(8);

@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import static io.flowcut.worker.service.Cluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,22 +15,22 @@ import io.flowcut.worker.run.Outputs;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelVideos;
+import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.client.WorkflowNotFoundException;
 import io.temporal.client.WorkflowOptions;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.commons.lang3.function.FailableRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,7 @@ class UnattendedJobsTest {
     private RealTemporal temporal;
     private RealMlflow mlflow;
     private Cluster cluster;
+    private Cluster stranger;
     private String experiment;
 
     @BeforeEach
@@ -62,6 +64,9 @@ class UnattendedJobsTest {
 
     @AfterEach
     void stop() {
+        if (stranger != null) {
+            stranger.close();
+        }
         if (cluster != null) {
             cluster.close();
             temporal.close();
@@ -89,21 +94,6 @@ class UnattendedJobsTest {
                 "--seed=" + seed,
                 "--out=" + mice);
         return mice.resolve("frames");
-    }
-
-    private static void eventually(FailableRunnable<Exception> assertion) throws Exception {
-        Instant deadline = Instant.now().plus(Duration.ofMinutes(3));
-        while (true) {
-            try {
-                assertion.run();
-                return;
-            } catch (AssertionError e) {
-                if (Instant.now().isAfter(deadline)) {
-                    throw e;
-                }
-                Thread.sleep(500);
-            }
-        }
     }
 
     /** The status, the tags and the metrics of each run that is not nested in another one. */
@@ -276,7 +266,12 @@ class UnattendedJobsTest {
         List<String> actions = new ArrayList<>(List.of("kill"));
         Collections.nCopies(4, List.of("submit", "change", "cancel", "pause", "resume", "gc", "finish"))
                 .forEach(actions::addAll);
+        Collections.nCopies(2, List.of("schedule", "terminate", "reset")).forEach(actions::addAll);
+        actions.add("second user");
         Collections.shuffle(actions, random);
+        // A command with another store and without MLflow polls the queues all the time.
+        stranger = new Cluster(temporal, Files.createDirectory(folder.resolve("stranger")));
+        stranger.begin("label", pool.toString(), "--out=" + stranger.out(), "--set=chunk.frames=4");
         for (String action : actions) {
             Output output = outputs.get(random.nextInt(2));
             switch (action) {
@@ -284,6 +279,10 @@ class UnattendedJobsTest {
                 case "change" -> changeInputs(output, pool, random);
                 case "gc" -> succeed("gc", "--older-than=0");
                 case "finish" -> finish(output);
+                case "schedule" -> schedule(output);
+                case "terminate" -> terminate(output);
+                case "reset" -> reset(output);
+                case "second user" -> labelAsSecondUser(pool);
                 case "kill" -> {
                     submit(output);
                     worker.kill();
@@ -299,7 +298,63 @@ class UnattendedJobsTest {
             assertThat(finish(output)).isEqualTo("done");
         }
         eventually(() -> assertThat(runs())
+                .filteredOn(run -> !run.getOrDefault("flowcut.output", "").contains("stranger"))
+                .filteredOn(run -> !run.getOrDefault("flowcut.failure", "").contains("belongs to the job"))
                 .allSatisfy(run -> assertThat(run.get("status")).isIn("FINISHED", "KILLED")));
+    }
+
+    /** This user shares the store, but has other settings and does not know MLflow. */
+    private void labelAsSecondUser(Path pool) throws Exception {
+        try (Cluster user = new Cluster(temporal, Files.createDirectory(folder.resolve("second")))) {
+            Cluster.Run run = user.with("FLOWCUT_STORAGE_URI", cluster.store().toString())
+                    .run("label", pool.resolve("mice1-00000").toString(), "--out=" + user.out(), "--layout=packed");
+            assertThat(run.exitCode()).as(run.err()).isZero();
+        }
+    }
+
+    /** Starts a night of a schedule with the inputs and settings of the commands, which so needs no "replace". */
+    private void schedule(Output output) throws Exception {
+        LabelRequest request = new LabelRequest(List.of(output.videos.toString()), output.folder.toString())
+                .with(Cluster.quickSettings());
+        String night = cluster.trigger(request);
+        if (awaitOpening(night)) {
+            output.job = night;
+            output.submitted = Map.copyOf(output.present);
+        } else {
+            assertThat(cluster.await(night, status -> !status.open()).message())
+                    .contains("belongs to the job " + output.job);
+        }
+    }
+
+    /** Returns whether the latest run of a job has opened its request. */
+    private boolean awaitOpening(String job) throws Exception {
+        eventually(() -> assertThat(cluster.opening(job)).isPresent());
+        return cluster.opening(job).orElseThrow();
+    }
+
+    private void terminate(Output output) {
+        try {
+            temporal.client().newUntypedWorkflowStub(output.job).terminate("by the test");
+        } catch (WorkflowNotFoundException e) {
+            assertThat(cluster.open(output.job)).isFalse();
+        }
+    }
+
+    /** A job that is reset lists its videos again. */
+    private void reset(Output output) throws Exception {
+        if (cluster.open(output.job)) {
+            eventually(() -> assertThat(cluster.history(output.job))
+                    .anyMatch(HistoryEvent::hasWorkflowTaskCompletedEventAttributes));
+        }
+        Optional<Long> task = cluster.history(output.job).stream()
+                .filter(HistoryEvent::hasWorkflowTaskCompletedEventAttributes)
+                .map(HistoryEvent::getEventId)
+                .findFirst();
+        if (task.isPresent()) {
+            cluster.reset(output.job, task.get());
+            assertThat(awaitOpening(output.job)).isTrue();
+            output.submitted = Map.copyOf(output.present);
+        }
     }
 
     private void tell(Output output, String command) {
@@ -345,7 +400,7 @@ class UnattendedJobsTest {
     private String finish(Output output) throws Exception {
         tell(output, "resume");
         JobStatus end = cluster.await(output.job, status -> !status.open());
-        assertThat(end.state()).as(end.message()).isIn("done", "cancelled");
+        assertThat(end.state()).as(end.message()).isIn("done", "cancelled", "terminated");
         if (end.state().equals("done")) {
             assertThat(output.folder.resolve("masks").toFile().list())
                     .containsExactlyInAnyOrderElementsOf(output.submitted.keySet());

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Workers of releases and of today share jobs on a real Temporal server. */
 @Tag("slow")
@@ -119,12 +121,13 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void aJobThatTheLastReleaseSubmittedAndBeganIsFinishedAfterTheUpgrade() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"LAST", "EARLIER_PLAN"})
+    void aJobThatAReleaseSubmittedAndBeganIsFinishedAfterTheUpgrade(Release release) throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
+            ProgramProcess released = cluster.beginReleasedWorker(release);
             Path videos = Cluster.videos(folder, 2, 8);
-            String job = cluster.submitByRelease(Release.LAST, videos);
+            String job = cluster.submitByRelease(release, videos);
             pauseInVideo(cluster, job, 1);
             theReleaseFinishesADefaultJob(
                     cluster, Cluster.videos(folder.resolve("other"), 1, 16).resolve("video-0"));
@@ -310,6 +313,9 @@ class UpgradeTest {
     /** The last argument of the first event of its kind, as JSON. */
     private ObjectNode payload(String job, Function<HistoryEvent, Payloads> kind) throws IOException {
         Payloads first = client.streamHistory(job)
+                .filter(event -> !event.getWorkflowExecutionSignaledEventAttributes()
+                        .getSignalName()
+                        .equals(JobContexts.SIGNAL))
                 .map(kind)
                 .filter(found -> found.getPayloadsCount() > 0)
                 .findFirst()

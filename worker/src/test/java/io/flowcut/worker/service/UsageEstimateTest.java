@@ -68,7 +68,8 @@ class UsageEstimateTest {
                 .isCloseTo(estimate.get("temporalActions").asDouble(), withinPercentage(1));
         assertThat(estimate.get("s3Requests").asLong()).isCloseTo(counted.requests(), withinPercentage(20));
         assertThat(estimate.get("temporalActions").asLong()
-                        - estimate.get("heartbeats").asLong())
+                        - estimate.get("heartbeats").asLong()
+                        - estimate.get("trackingActions").asLong())
                 .isCloseTo(counted.actions(), withinPercentage(20));
     }
 

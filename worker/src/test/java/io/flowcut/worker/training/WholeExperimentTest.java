@@ -37,6 +37,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -116,8 +117,7 @@ class WholeExperimentTest {
                 Storage storage = new Storage(config.storage().shared());
                 Steps steps =
                         new RequestPipeline(new StandardPipeline(environment()), environment()).open(storage, config);
-                FlowCutWorker worker =
-                        new FlowCutWorker(service, storage.artifacts(), config.worker(), steps, full -> {})) {
+                FlowCutWorker worker = new FlowCutWorker(service, config.worker(), steps, Set.of(), full -> {})) {
             worker.start();
             WorkflowOptions options =
                     WorkflowOptions.newBuilder().setTaskQueue(TaskQueues.CPU).build();

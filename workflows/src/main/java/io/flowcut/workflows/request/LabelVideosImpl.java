@@ -6,6 +6,7 @@ import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.dataset.Labelling;
+import io.flowcut.workflows.dataset.LabellingOverview;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.temporal.failure.ActivityFailure;
@@ -44,6 +45,11 @@ public final class LabelVideosImpl extends Labelling implements RequestWorkflows
                 throw e;
             }
         });
+    }
+
+    @Override
+    public LabellingOverview overview() {
+        return LabellingOverview.of(this);
     }
 
     private void beginAgain(TemporalFailure lost, Object request, OpenedLabels labels) {

@@ -9,6 +9,7 @@ import io.flowcut.workflows.api.SelfTrainControls;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.dataset.LabellingControls;
+import io.flowcut.workflows.dataset.LabellingOverview;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.training.TrainingControls;
@@ -62,6 +63,9 @@ final class RequestWorkflows {
         /** @param rest where an earlier run of the workflow stopped, or what a command or a parent has opened already; else null */
         @WorkflowMethod
         LabelResult labelVideos(Object request, @Nullable OpenedLabels rest);
+
+        @QueryMethod(name = LabellingOverview.QUERY)
+        LabellingOverview overview();
     }
 
     @WorkflowInterface

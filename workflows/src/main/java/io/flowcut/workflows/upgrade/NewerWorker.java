@@ -6,6 +6,7 @@ import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.temporal.common.converter.DataConverterException;
+import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityOutput;
 import io.temporal.common.interceptors.WorkerInterceptorBase;
 import io.temporal.common.interceptors.WorkflowInboundCallsInterceptor;
 import io.temporal.common.interceptors.WorkflowInboundCallsInterceptorBase;
@@ -27,7 +28,7 @@ import java.util.regex.Pattern;
 /**
  * Makes an activity that a worker is too old for wait for a newer one. The workflow schedules it again, without limit and with all of
  * its attempts, so this works whichever release has refused it. A workflow that a worker cannot read waits by itself: Temporal
- * repeats its task. Where the video is the older one, the workflow is told so ({@link PlanVersion}).
+ * repeats its task. A step that reached the {@link WrongWorker} is offered again in the same way. Where the video is the older one, the workflow is told so ({@link PlanVersion}).
  */
 public final class NewerWorker extends WorkerInterceptorBase {
     /** How the message of a job that waits begins. */
@@ -45,6 +46,9 @@ public final class NewerWorker extends WorkerInterceptorBase {
     /** The message of a job that waits because of this failure; empty where a newer worker would fail as well. */
     public static Optional<String> neededAfter(Throwable failure) {
         FailureCause cause = FailureCause.of(failure);
+        if (WrongWorker.is(cause)) {
+            return Optional.of(cause.message());
+        }
         if (cause.type().equals(ErrorType.CONFIG.typeName())) {
             // An unknown field of a user's request is a typing error.
             return Optional.empty();
@@ -111,7 +115,7 @@ public final class NewerWorker extends WorkerInterceptorBase {
                 Workflow.upsertMemo(Map.of(Memos.WAITING, why.get()));
                 Timers.sleep(
                         Duration.ofMillis(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(pause, LONGEST_PAUSE_MILLIS))),
-                        "Wait for a newer worker");
+                        "Wait for another worker");
                 Workflow.upsertMemo(Map.of(Memos.WAITING, ""));
                 attempt = super.executeActivity(input);
             }

@@ -40,7 +40,7 @@ class TrackJobWorkflowTest {
     }
 
     private static TrackedJob job(long ended, String owed) {
-        return new TrackedJob("job", "run", "file:/out/", Optional.empty(), 0, ended, owed);
+        return new TrackedJob("job", "run", "file:/out/", Optional.empty(), 0, ended, owed, 0);
     }
 
     @Test

@@ -62,6 +62,8 @@ public class PayloadTypesTest {
             "RequestActivities$OpenedLabels.untracked",
             // Without it, the next labelling of the other kind is asked for --replace, as in that release.
             "RequestActivities$OpenedLabels.aliases",
+            // Without it, the job is asked sooner.
+            "TrackedJob.askAfterMillis",
             // Only run.json has it.
             "DatasetRequest.promptsPath",
             "DatasetRequest.duplicateRows",

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * objects/ab/abcdef...   one file an object, named by the SHA-256 of its content
  * keys/12/1234...        what a step's key produced: media type, SHA-256 and size, as JSON
+ * ids/                   an empty file whose name tells this store from others, under whatever path it is reached
  * manifests/             what runs refer to, for the garbage collection
  * models/                versions from MLflow's registry, a folder each, which the garbage collection leaves alone
  * tmp/                   long objects that are being written
@@ -77,6 +79,25 @@ public class ArtifactStore implements RecordStore {
     /** Whether it lies in S3, where each call is waited for. */
     public boolean isDistant() {
         return root.path().isEmpty();
+    }
+
+    public Location location() {
+        return root;
+    }
+
+    /** An id of this store, which is made when it is first asked for. Two processes may each make one, and both are valid. */
+    public String id() {
+        List<String> ids = new ArrayList<>();
+        files.list(folder("ids"), entry -> ids.add(entry.location().name()));
+        return ids.stream().filter(Sha256::isDigest).findFirst().orElseGet(() -> {
+            String id = Sha256.of(UUID.randomUUID().toString());
+            files.write(folder("ids").resolve(id), out -> {});
+            return id;
+        });
+    }
+
+    public boolean hasId(String id) {
+        return Sha256.isDigest(id) && files.isFile(folder("ids").resolve(id));
     }
 
     FileSystem files() {

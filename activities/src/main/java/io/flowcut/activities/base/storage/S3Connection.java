@@ -167,6 +167,14 @@ final class S3Connection implements AutoCloseable {
         try (S3Client quick = open(options, listener, CHECK_ATTEMPTS)) {
             quick.headBucket(request -> request.bucket(place.bucket()));
         } catch (SdkException e) {
+            if (e instanceof S3Exception refusal && refusal.statusCode() == 403) {
+                // The answer to this call has no body that would tell which of the two it is.
+                throw FlowCutException.storage(
+                        place,
+                        "the credentials are wrong, or lack the permission to list the bucket (s3:ListBucket): "
+                                + cause(e),
+                        null);
+            }
             throw isMissing(e) ? FlowCutException.storage(place, "no such bucket", null) : failure(place, e);
         }
     }

@@ -19,6 +19,7 @@ import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -182,6 +183,21 @@ public final class OutputOutbox implements AutoCloseable {
         return outbox.pending(runKey).size() < outbox.all(runKey).size();
     }
 
+    /** Whether a server still lacks anything of a run. */
+    public boolean hasUnsent() {
+        return runs().stream().anyMatch(key -> !outbox.pending(key).isEmpty());
+    }
+
+    /** Forgets a run; {@link #save} makes that last. */
+    public void remove(String runKey) {
+        outbox.remove(runKey);
+    }
+
+    /** See {@link Tracking#restoreEnd}. */
+    public void restoreEnd(Tracking tracking, String runKey, Predicate<String> isProvisional) {
+        tracking.restoreEnd(outbox, runKey, isProvisional);
+    }
+
     /** Starts a run, or resumes it and clears the failure of its earlier attempt. */
     public void start(String runKey, RunStarted started) {
         boolean failed = runs().contains(runKey) && started(runKey).tags().containsKey(FAILURE_TAG);
@@ -231,6 +247,12 @@ public final class OutputOutbox implements AutoCloseable {
     public void save() {
         if (copy.isEmpty()) {
             return;
+        }
+        for (String name : List.copyOf(saved.keySet())) {
+            if (Files.notExists(local().resolve(name))) {
+                files.delete(output.resolve(OutputNames.TRACKING).resolve(name));
+                saved.remove(name);
+            }
         }
         for (Location file : filesIn(Location.of(local()))) {
             String digest = digest(file.path().orElseThrow());

@@ -1,5 +1,6 @@
 package io.flowcut.activities.training.experiments;
 
+import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.mlflow.Tracking;
 import java.util.Map;
@@ -18,7 +19,7 @@ public final class TrackingServer {
     }
 
     Tracking tracking() {
-        return new Tracking(environment, new TrackedFiles(environment));
+        return new Tracking(JobContext.appliedTo(environment), new TrackedFiles(environment));
     }
 
     String version() {

@@ -1,0 +1,46 @@
+package io.flowcut.activities.base.storage;
+
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+
+/** Tries what a job will do in a folder, so that a missing permission shows before hours of work and not after them. */
+public final class AccessCheck {
+    /** Always the same name, so a bucket that refuses deletes collects only one such file. */
+    private static final String PROBE = "access-check";
+
+    private AccessCheck() {}
+
+    /** @throws FlowCutException of type BadInput that names the missing permission */
+    public static void ofStore(ArtifactStore store) {
+        check(store.files(), store.location(), store.folder("tmp"));
+    }
+
+    /** @throws FlowCutException of type BadInput that names the missing permission */
+    public static void ofOutput(FileSystem files, Location output) {
+        check(files, output, output.resolve(OutputNames.OWN));
+    }
+
+    /** Another process may delete the file meanwhile, so only a refusal counts, and not what is found. */
+    private static void check(FileSystem files, Location named, Location folder) {
+        Location probe = folder.resolve(PROBE);
+        attempt(named, "write", "s3:PutObject", () -> files.write(probe, out -> out.write('\n')));
+        attempt(named, "list", "s3:ListBucket", () -> files.list(folder, entry -> {}));
+        attempt(named, "read", "s3:GetObject", () -> files.read(probe));
+        attempt(named, "delete", "s3:DeleteObject", () -> files.delete(probe));
+    }
+
+    private static void attempt(Location named, String action, String inS3, Runnable call) {
+        try {
+            call.run();
+        } catch (FlowCutException e) {
+            if (!FileSystem.isDenied(e)) {
+                throw e;
+            }
+            String permission = named.path().isPresent() ? "" : " (" + inS3 + ")";
+            throw new FlowCutException(
+                    ErrorType.BAD_INPUT,
+                    named + ": the permission to " + action + " files" + permission + " is missing, and a job needs it",
+                    e);
+        }
+    }
+}
