@@ -7,20 +7,29 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
+import io.flowcut.worker.run.JobFollower;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
+import io.temporal.serviceclient.WorkflowServiceStubs;
+import io.temporal.serviceclient.WorkflowServiceStubsOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -173,6 +182,42 @@ class SharedClusterTest {
         assertThatThrownBy(() ->
                         request("other", nightly.with(Map.of("ncut.tau", 0.3))).getResult(LabelResult.class))
                 .hasStackTraceContaining("holds the labels of another run");
+    }
+
+    @Test
+    @Tag("extended")
+    void followingAJobWithManyVideosInProgressTakesOneQuery() throws Exception {
+        Path videos = videos("a", 1);
+        for (int copy = 1; copy < 60; copy++) {
+            Files.createSymbolicLink(videos.resolve("video-" + copy), videos.resolve("video-0"));
+        }
+        String job = first.submit(videos, "--set=dataset.parallelism=60");
+        first.workerInThisProcess("--queues", "cpu");
+        Cluster.eventually(() -> assertThat(count(job, HistoryEvent::hasChildWorkflowExecutionStartedEventAttributes))
+                .isEqualTo(60));
+        first.jobs().pause(job);
+        AtomicInteger queries = new AtomicInteger();
+        ClientInterceptor counter = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                queries.addAndGet("QueryWorkflow".equals(method.getBareMethodName()) ? 1 : 0);
+                return next.newCall(method, options);
+            }
+        };
+        WorkflowServiceStubs counted = WorkflowServiceStubs.newServiceStubs(WorkflowServiceStubsOptions.newBuilder()
+                .setTarget(temporal.address())
+                .addGrpcClientInterceptor(counter)
+                .build());
+        try {
+            JobFollower follower = new JobFollower(WorkflowClient.newInstance(counted), job, 0, /* billed= */ true);
+            assertThat(follower.poll().orElseThrow().videos().total()).isEqualTo(60);
+            Thread.sleep(1500);
+            assertThat(follower.poll()).isEmpty();
+            assertThat(queries).hasValue(1);
+        } finally {
+            counted.shutdownNow();
+        }
     }
 
     @Test
