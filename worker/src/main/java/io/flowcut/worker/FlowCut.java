@@ -9,6 +9,7 @@ import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -47,11 +48,12 @@ public final class FlowCut {
             // The first step would wait for them, and a core is free while the command is read.
             NativeLibraries.begin();
         }
-        // The launcher looks, because Java's console tells whether the input is a terminal, not where errors go.
-        boolean watched = Boolean.getBoolean("flowcut.terminal");
-        Optional<BufferedReader> keyboard = Optional.ofNullable(watched ? System.console() : null)
-                .map(console -> new BufferedReader(console.reader()));
-        Terminal terminal = new Terminal(writer(System.out), writer(System.err), watched, keyboard);
+        // The launcher looks, because Java's console does not tell the three streams apart.
+        Optional<BufferedReader> keyboard = Boolean.getBoolean("flowcut.keyboard")
+                ? Optional.of(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)))
+                : Optional.empty();
+        Terminal terminal =
+                new Terminal(writer(System.out), writer(System.err), Boolean.getBoolean("flowcut.terminal"), keyboard);
         Pipeline pipeline = new StandardPipeline(System.getenv());
         // The embedded service leaves threads behind that would hold the process for a while. An exit would take native
         // libraries down under a step that is still at work, and crash.

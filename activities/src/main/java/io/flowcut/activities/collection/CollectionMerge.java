@@ -15,7 +15,6 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
-import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
@@ -26,9 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +56,7 @@ public final class CollectionMerge {
     public record Merged(ArtifactRef outcomes, CollectionChanges changes, boolean keepsVideos) {}
 
     /** As much of a kept video as tells whether a new result is the same; there may be millions. */
-    private record Kept(int position, String digest, String labels, Set<String> models, VideoOrigin origin) {}
+    private record Kept(int position, String digest, String labels, VideoOrigin origin) {}
 
     public CollectionMerge(
             ArtifactStore store, PublishedLabels published, PipelineConfig config, StepProgress progress) {
@@ -152,7 +149,9 @@ public final class CollectionMerge {
                 && earlier.origin().settings().equals(now.settings())) {
             // It may lie elsewhere now.
             merged.put(earlier.position(), video.with(unchanged));
-        } else if (comparable && earlier.origin().request().equals(now.request()) && hasSameModels(earlier, video)) {
+        } else if (comparable
+                && earlier.origin().request().equals(now.request())
+                && !origins.mayHaveOtherWeights(store)) {
             // Another release, or another kind of CPU, is no reason to change labels that people may have seen.
             confirmed.put(video.videoId(), unchanged);
         } else {
@@ -165,10 +164,6 @@ public final class CollectionMerge {
         }
     }
 
-    private boolean hasSameModels(Kept earlier, VideoResult video) {
-        return origins.modelPaths().isEmpty() || earlier.models().equals(models(video));
-    }
-
     private void keep(int position, VideoResult video) {
         unmet.remove(video.videoId());
         kept.put(
@@ -177,7 +172,6 @@ public final class CollectionMerge {
                         position,
                         video.info().digest(),
                         labels(video),
-                        models(video),
                         video.origin().orElseThrow()));
         merged.put(position, video);
         progress.finished(0);
@@ -189,13 +183,6 @@ public final class CollectionMerge {
                 .text(video.segments().sha256())
                 .text(video.info().view().digest())
                 .hex();
-    }
-
-    private static Set<String> models(VideoResult video) {
-        return video.stats().stream()
-                .flatMap(step -> step.models().stream())
-                .map(ModelUse::sha256)
-                .collect(Collectors.toSet());
     }
 
     /** Hands over the outcomes of the job, each video with its origin. */

@@ -32,8 +32,7 @@ public final class UnchangedVideos {
     public static List<VideoSource> without(
             List<VideoSource> inputs, PipelineConfig config, PublishedLabels published, Storage storage) {
         VideoOrigins origins = new VideoOrigins(config);
-        // A copy of a version in MLflow's registry never changes.
-        if (!origins.modelPaths().stream().allMatch(storage.artifacts()::isModel)) {
+        if (origins.mayHaveOtherWeights(storage.artifacts())) {
             return inputs;
         }
         Map<String, VideoSource> given = Maps.uniqueIndex(inputs, VideoSource::videoId);

@@ -12,7 +12,6 @@ import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -71,12 +70,11 @@ public final class VideoOrigins {
         return size + " " + (place.path().isPresent() ? modifiedMillis : modifiedMillis / 1000);
     }
 
-    /** The models that the settings name by a path, where other weights may lie by now. */
-    List<String> modelPaths() {
+    /** Whether the settings name a model by a path, where other weights may lie by now. The copy of a version in MLflow's registry never changes. */
+    boolean mayHaveOtherWeights(ArtifactStore store) {
         return settings.entrySet().stream()
                 .filter(setting -> setting.getKey().endsWith(".model"))
                 .map(setting -> setting.getValue().toString())
-                .filter(model -> model.contains("/"))
-                .toList();
+                .anyMatch(model -> model.contains("/") && !store.isModel(model));
     }
 }

@@ -113,7 +113,7 @@ final class DemoCommand extends BaseCommand {
             Networks networks = Networks.of(runtime, Architectures.TRAINABLE, storage.files());
             RunManifest run = RunManifest.beside(storage.files(), folder).orElseThrow();
             VideoResult video = new Outcomes(storage.artifacts())
-                    .labelled(run.references().get(0))
+                    .labelled(run.found())
                     .iterator()
                     .next();
             Planner.of(settings.pipeline(), networks)

@@ -59,8 +59,8 @@ final class EarlierLabels {
         if (run.isEmpty()) {
             return;
         }
-        Map<String, VideoResult> before = byId(run.get().references().get(0));
-        Map<String, VideoResult> after = byId(run.get().references().get(1));
+        Map<String, VideoResult> before = byId(run.get().found());
+        Map<String, VideoResult> after = byId(run.get().corrected());
         Map<String, VideoResult> now = byId(found);
         if (!before.keySet().equals(now.keySet())) {
             return;

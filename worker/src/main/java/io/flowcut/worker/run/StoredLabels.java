@@ -42,7 +42,7 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
         return RunManifest.beside(files, folder)
                 .filter(run -> wrote(run, summary))
                 .or(() -> inStore(folder, run -> wrote(run, summary)))
-                .map(run -> present(run.references().get(0), LabelRun.places(files, folder)));
+                .map(run -> present(run.found(), LabelRun.places(files, folder)));
     }
 
     /** The ids that a folder remembers, or else those that the last run into it gave; a submitted job may have left no run.json. */
@@ -64,7 +64,7 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
 
     /** The labelled videos of a run, before any correction. */
     Iterable<VideoResult> found(RunManifest run) {
-        return new Outcomes(store).labelled(run.references().get(0));
+        return new Outcomes(store).labelled(run.found());
     }
 
     /** The last run into a folder if that is the wanted one, or else the only wanted one of all. */
@@ -73,7 +73,7 @@ record StoredLabels(FileSystem files, ArtifactStore store) {
             Map<String, RunManifest> found = new HashMap<>();
             RunManifest.all(store).stream()
                     .filter(wanted)
-                    .forEach(run -> found.putIfAbsent(run.references().get(0).sha256(), run));
+                    .forEach(run -> found.putIfAbsent(run.found().sha256(), run));
             return found.size() == 1 ? found.values().stream().findFirst() : Optional.empty();
         });
     }

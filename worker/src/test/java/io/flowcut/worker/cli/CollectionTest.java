@@ -8,14 +8,17 @@ import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.worker.run.CameraClips;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,6 +90,15 @@ class CollectionTest extends CommandTest {
         return tracks;
     }
 
+    /** All that the files in a folder of the output hold. */
+    private String textOf(String name) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (Path file : FileTree.files(folder.resolve("out").resolve(name))) {
+            text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return text.toString();
+    }
+
     private void drawACar(String id) throws IOException {
         Files.writeString(folder.resolve("task.xml"), """
             <annotations><meta><task><name>%s</name><size>50</size><labels><label><name>car</name></label></labels></task></meta>
@@ -111,6 +123,7 @@ class CollectionTest extends CommandTest {
         labelled("day2", "--append");
 
         assertThat(out.toString()).contains("added 1 video, replaced 0 and kept 2");
+        assertThat(textOf(OutputNames.TRACKING)).contains("addedVideos", "It added 1 video, replaced 0 and kept 2.");
         assertThat(ids()).containsExactly("a", "cam", "day2_cam");
         assertThat(tracks("cam")).isEqualTo(corrected);
         assertThat(maskFiles()).containsAll(before).hasSizeGreaterThan(before.size());
@@ -131,6 +144,8 @@ class CollectionTest extends CommandTest {
         assertThat(ids()).containsExactly("cam", "day2_cam");
         assertThat(tracks("cam")).isEqualTo(corrected);
         assertThat(folder.resolve("out/masks/a")).doesNotExist();
+        succeed("gc", path("out"), "--older-than", "0");
+        assertThat(textOf(OutputNames.ARTIFACTS)).contains("day1/cam.mp4").doesNotContain("day1/a.mp4");
     }
 
     @ParameterizedTest
@@ -210,6 +225,7 @@ class CollectionTest extends CommandTest {
                 .contains(
                         "removed the labels of 1 video that the inputs lack, which --append would have kept: a",
                         "kept the earlier labels of 1 skipped video: c");
+        assertThat(textOf(OutputNames.TRACKING)).contains("flowcut.warnings", "would have kept: a");
     }
 
     @Test

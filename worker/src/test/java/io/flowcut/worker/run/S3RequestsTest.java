@@ -13,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +31,9 @@ class S3RequestsTest {
 
     @TempDir
     static Path folder;
+
+    /** The first line of each request. */
+    private static final Queue<String> HEADS = new ConcurrentLinkedQueue<>();
 
     private static S3Server server;
 
@@ -54,14 +60,20 @@ class S3RequestsTest {
     }
 
     private static int requestsToLabel(String name, int masks, String... options) throws Exception {
-        try (FaultyProxy counter = new FaultyProxy(server.port(), 0, 0)) {
+        try (FaultyProxy counter = new FaultyProxy(server.port(), 0, 0) {
+            @Override
+            protected Optional<Refusal> refusal(String head) {
+                HEADS.add(head.lines().findFirst().orElseThrow());
+                return Optional.empty();
+            }
+        }) {
             List<String> command = Lists.newArrayList(
                     "label",
                     BUCKET + "/videos/" + name,
                     "--out",
                     BUCKET + "/" + name,
-                    "--layout",
-                    "packed",
+                    "--set",
+                    "dataset.layout=packed",
                     "--set",
                     "storage.endpoint=" + counter.endpoint(),
                     "--set",
@@ -96,6 +108,20 @@ class S3RequestsTest {
         Set<FileSystem.Entry> parts = new HashSet<>();
         DiskFiles.FAST.walk(Location.of(server.file("growing/masks.parquet")), parts::add);
         return parts;
+    }
+
+    @Test
+    void labellingAFolderAgainWithAFurtherClipWritesOnlyThePngsOfThatClip() throws Exception {
+        CameraClips.write(server.file("videos/pngs/old.mp4"), 0, SHORT);
+        requestsToLabel("pngs", SHORT, "--set", "dataset.layout=files");
+        CameraClips.write(server.file("videos/pngs/new.mp4"), 1, SHORT);
+        HEADS.clear();
+
+        requestsToLabel("pngs", 2 * SHORT, "--set", "dataset.layout=files");
+
+        assertThat(HEADS)
+                .anyMatch(head -> head.matches("PUT .*/masks/new/.*"))
+                .noneMatch(head -> head.matches("(PUT|DELETE) .*/masks/old/.*"));
     }
 
     @Test

@@ -163,7 +163,7 @@ public final class DatasetImages {
         try {
             Optional<RunManifest> run = RunManifest.beside(storage.files(), folder);
             Outcomes outcomes = new Outcomes(storage.artifacts());
-            return run.map(one -> outcomes.byId(one.references().get(0))).orElse(Map.of());
+            return run.map(one -> outcomes.byId(one.found())).orElse(Map.of());
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             return Map.of();
