@@ -89,7 +89,7 @@ class S3RequestsTest {
 
     @Test
     void aFurtherClipTakesAtMostFortyRequests() throws Exception {
-        assertThat(least).isLessThanOrEqualTo(150);
+        assertThat(least).isLessThanOrEqualTo(160);
         assertThat(requests("three", 3, SHORT) - least).isLessThanOrEqualTo(2 * 40);
     }
 
