@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class MlflowServer implements AutoCloseable {
     private static final String KIND = "custom_model_development";
 
     /** Tag with the description of a run, in Markdown. */
-    private static final String NOTE_TAG = "mlflow.note.content";
+    static final String NOTE_TAG = "mlflow.note.content";
 
     /** So many links fit into a description, and so many ids into a tag. */
     private static final int MOST_LINKS = 12;
@@ -311,7 +312,16 @@ final class MlflowServer implements AutoCloseable {
      * Links the description of a run to other runs. The link to one that the server does not have yet is a search for its key,
      * so that outboxes may be pushed in any order.
      */
-    void link(Run run, RunStarted started, RunsLinked linked) {
+    void link(Run run, RunStarted started, Collection<RunsLinked> roles) {
+        Map<String, String> tags = new HashMap<>();
+        StringBuilder note = new StringBuilder(started.tags().getOrDefault(NOTE_TAG, ""));
+        roles.forEach(linked -> note.append("\n\n").append(links(run, linked, tags)));
+        tags.put(NOTE_TAG, note.toString().strip());
+        setTags(run.id(), tags);
+    }
+
+    /** Returns the sentence with the links of one role, and adds its tag. */
+    private String links(Run run, RunsLinked linked, Map<String, String> tags) {
         List<String> ids = new ArrayList<>();
         List<String> links = new ArrayList<>();
         for (LinkedRun other : linked.runs().stream().limit(MOST_IDS).toList()) {
@@ -330,10 +340,10 @@ final class MlflowServer implements AutoCloseable {
             links.add("[`" + text + "`](" + target + ")");
         }
         int more = linked.runs().size() - MOST_LINKS;
-        String note = started.tags().getOrDefault(NOTE_TAG, "") + "\n\nMade from the " + linked.role() + " of "
+        tags.put("flowcut.runs." + linked.role(), String.join(",", ids));
+        return "Made from the " + linked.role() + " of "
                 + String.join(", ", links.subList(0, Math.min(MOST_LINKS, links.size())))
                 + (more > 0 ? " and " + more + " more." : ".");
-        setTags(run.id(), Map.of(NOTE_TAG, note.strip(), "flowcut.runs." + linked.role(), String.join(",", ids)));
     }
 
     /** The id of an experiment; another team's may be closed to this user, which must not hold up the link for ever. */
@@ -409,7 +419,7 @@ final class MlflowServer implements AutoCloseable {
     }
 
     ModelRegistry registry() {
-        return new ModelRegistry(client, connection);
+        return new ModelRegistry(client, connection, databricks);
     }
 
     /** Downloads the files of a version that lie behind the server. */

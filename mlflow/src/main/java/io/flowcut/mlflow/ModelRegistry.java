@@ -6,24 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registered models, their versions, and the alias of the best one. */
+/** Registered models and their versions. */
 final class ModelRegistry {
-    /** Alias of the best version. */
-    static final String CHAMPION = "champion";
-
-    /** Errors by which servers of different versions say that no version has an alias. */
-    private static final Set<String> NO_ALIAS = Set.of("RESOURCE_DOES_NOT_EXIST", "INVALID_PARAMETER_VALUE");
-
-    private static final String FIGURE_TAG = "flowcut.figure";
-    private static final String VALUE_TAG = "flowcut.value";
-    private static final String JUDGED_ON_TAG = "flowcut.judgedOn";
-
     private static final Pattern MODEL_URI = Pattern.compile(
             ModelVersion.SCHEME + "(?<name>[^/]+)(?:@(?<alias>[^/@]+)|/(?<version>[0-9]{1,9})|/(?i:latest))");
     private static final Pattern RUN_URI = Pattern.compile("runs:/(?<run>[^/]+)(?<path>.*)");
@@ -33,8 +22,10 @@ final class ModelRegistry {
     private final RoutedClient client;
 
     private final ServerConnection connection;
+    private final boolean databricks;
 
-    ModelRegistry(RoutedClient client, ServerConnection connection) {
+    ModelRegistry(RoutedClient client, ServerConnection connection, boolean databricks) {
+        this.databricks = databricks;
         this.connection = connection;
         this.client = client;
     }
@@ -59,6 +50,13 @@ final class ModelRegistry {
         }
         return new ModelVersion(
                 name, version.getVersion(), files, version.getCreationTimestamp(), training(version.getRunId()));
+    }
+
+    /** The champion of a registered model; empty where there is none that a training may replace. */
+    Optional<ModelVersion> champion(String name) {
+        return new ChampionAlias(client, name)
+                .contestable()
+                .map(number -> find(ModelVersion.SCHEME + name + "/" + number));
     }
 
     /** The server names the latest version of each stage. */
@@ -112,10 +110,11 @@ final class ModelRegistry {
     /**
      * Makes a version, once for each run, and makes it the champion where it is the better one.
      *
-     * @param logged the id of the logged model, where the server has such
+     * @param logged the logged model, where the server has such
      * @return what a user would not expect, and what to use instead
      */
-    Optional<String> register(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
+    Optional<String> register(
+            MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<LoggedModels.Model> logged) {
         try {
             ensureModel(model.name());
         } catch (RefusedException e) {
@@ -130,7 +129,7 @@ final class ModelRegistry {
         }
         String version = versionOf(run.id(), model.name()).orElseGet(() -> createVersion(run, model, logged));
         nameInDescription(model, version);
-        return chooseChampionIfAllowed(model, version);
+        return chooseChampionIfAllowed(run, model, version);
     }
 
     /** The number is known only when the version exists. A user may have the right to add versions, and none to edit them. */
@@ -154,15 +153,16 @@ final class ModelRegistry {
         }
     }
 
-    private Optional<String> chooseChampionIfAllowed(TrackingEvent.ModelRegistered model, String version) {
+    private Optional<String> chooseChampionIfAllowed(
+            MlflowServer.Run run, TrackingEvent.ModelRegistered model, String version) {
         try {
-            return chooseChampion(model, version);
+            return new ChampionAlias(client, model.name()).decide(run, model, version);
         } catch (RefusedException e) {
             if (e.mayPass()) {
                 throw e;
             }
-            return Optional.of(
-                    "the alias " + CHAMPION + " is left out; use " + uri(model, version) + " (" + e.getMessage() + ")");
+            return Optional.of("the alias " + ChampionAlias.NAME + " is left out; use " + uri(model, version) + " ("
+                    + e.getMessage() + ")");
         }
     }
 
@@ -198,67 +198,26 @@ final class ModelRegistry {
         return RefusedException.unless(e -> !e.mayPass(), () -> versionsOf(run.id())).stream()
                 .flatMap(List::stream)
                 .anyMatch(version -> version.getSource()
-                        .matches(ModelVersion.SCHEME + "[^/]+|.*/" + TrackingEvent.ModelRegistered.FOLDER + "/?"));
+                        .matches(ModelVersion.SCHEME + "[^/]+|.*/(artifacts|" + TrackingEvent.ModelRegistered.FOLDER
+                                + ")/?"));
     }
 
-    private String createVersion(MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<String> logged) {
+    private String createVersion(
+            MlflowServer.Run run, TrackingEvent.ModelRegistered model, Optional<LoggedModels.Model> logged) {
         Map<String, String> tags = new HashMap<>(model.tags());
-        tags.put(FIGURE_TAG, model.figure());
-        tags.put(JUDGED_ON_TAG, model.judgedOn());
-        model.value().ifPresent(value -> tags.put(VALUE_TAG, Double.toString(value)));
+        tags.putAll(ChampionAlias.tags(model));
+        // The workspace registry of Databricks refuses the id of a logged model as a source.
+        String source = logged.map(one -> databricks ? one.files() : ModelVersion.SCHEME + one.id())
+                .orElse(run.artifacts() + "/" + model.artifactPath());
         Map<String, Object> request = new HashMap<>(Map.of(
                 "name", model.name(),
-                "source",
-                        logged.map(id -> ModelVersion.SCHEME + id).orElse(run.artifacts() + "/" + model.artifactPath()),
+                "source", source,
                 "run_id", run.id(),
                 "description", model.description(),
                 "tags", MlflowServer.tagList(tags)));
-        logged.ifPresent(id -> request.put("model_id", id));
+        logged.ifPresent(one -> request.put("model_id", one.id()));
         return client.post("model-versions/create", request)
                 .at("/model_version/version")
                 .asText();
-    }
-
-    /** Gives a version the alias if it deserves it. Where no metrics decide that, returns a line that says so. */
-    private Optional<String> chooseChampion(TrackingEvent.ModelRegistered model, String version) {
-        if (model.tags().containsKey(TrackingEvent.ModelRegistered.FAILED_CHECK)) {
-            return Optional.of(uri(model, version) + " has failed its check, and does not become @" + CHAMPION);
-        }
-        Optional<JsonNode> champion = RefusedException.unless(
-                        e -> NO_ALIAS.contains(e.code()), () -> aliased(model.name(), CHAMPION))
-                .filter(found -> found.has("version"));
-        if (champion.isEmpty()) {
-            setChampion(model, version);
-            return Optional.empty();
-        }
-        long present = champion.get().path("version").asLong();
-        if (present == Long.parseLong(version)) {
-            return Optional.empty();
-        }
-        Map<String, String> tags = MlflowServer.tags(champion.get());
-        Optional<Double> toBeat = Optional.ofNullable(tags.get(VALUE_TAG)).map(Double::valueOf);
-        // A version without the tag is somebody else's, and a person chose it.
-        boolean ours = model.figure().equals(tags.get(FIGURE_TAG));
-        String alias = ModelVersion.SCHEME + model.name() + "@" + CHAMPION;
-        if (ours && toBeat.isEmpty() && Long.parseLong(version) > present) {
-            setChampion(model, version);
-            return Optional.of(alias + " is now version " + version + ", since version " + present
-                    + " was not validated; the two were not compared");
-        }
-        if (ours
-                && toBeat.isPresent()
-                && model.value().isPresent()
-                && model.judgedOn().equals(tags.get(JUDGED_ON_TAG))) {
-            if (model.value().get() > toBeat.get()) {
-                setChampion(model, version);
-            }
-            return Optional.empty();
-        }
-        return Optional.of(alias + " stays version " + present + ", since the two were not validated on the same data; "
-                + "this model is " + uri(model, version));
-    }
-
-    private void setChampion(TrackingEvent.ModelRegistered model, String version) {
-        client.post("registered-models/alias", Map.of("name", model.name(), "alias", CHAMPION, "version", version));
     }
 }

@@ -12,6 +12,7 @@ import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,7 @@ final class Push {
                 .filter(run -> run.status() == RunStatus.RUNNING || isProvisional.test(server.description(run)));
         overtaken.ifPresent(run -> {
             server.setTags(run.id(), started.tags());
-            outbox.last(runKey, RunsLinked.class).ifPresent(links -> server.link(run, started, links));
+            server.link(run, started, links(runKey));
             outbox.end(runKey).ifPresent(end -> server.endRun(run.id(), end.status(), end.endMillis()));
         });
         return overtaken.isPresent();
@@ -238,12 +239,23 @@ final class Push {
             server.logDataset(run.id(), dataset);
         } else if (event instanceof ModelRegistered model) {
             register(runKey, run, started, model);
-        } else if (event instanceof RunsLinked linked) {
-            server.link(run, started, linked);
+        } else if (event instanceof RunsLinked) {
+            server.link(run, started, links(runKey));
         } else if (event instanceof RunEnded ended && outbox.hasEnded(runKey)) {
             server.endRun(run.id(), ended.status(), ended.endMillis());
         }
         // ensureRun has sent a start. An end is left out where the run has resumed since.
+    }
+
+    /** The last links of each role. They share the description of the run, so they are sent together. */
+    private Collection<RunsLinked> links(String runKey) {
+        Map<String, RunsLinked> byRole = new LinkedHashMap<>();
+        for (Outbox.Entry entry : outbox.all(runKey)) {
+            if (entry.event() instanceof RunsLinked linked) {
+                byRole.put(linked.role(), linked);
+            }
+        }
+        return byRole.values();
     }
 
     /** The logged model comes first, since a version consists of its files. Where the server has none, it consists of the run's. */
@@ -257,9 +269,7 @@ final class Push {
                                 model,
                                 outbox.last(runKey, DatasetLogged.class),
                                 folder -> uploadModel(runKey, model, folder)));
-        server.registry()
-                .register(run, model, logged.map(LoggedModels.Model::id))
-                .ifPresent(leftOut::add);
+        server.registry().register(run, model, logged).ifPresent(leftOut::add);
     }
 
     /** A logged model has a folder of its own, beside those of the runs. */

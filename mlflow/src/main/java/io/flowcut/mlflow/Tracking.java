@@ -115,6 +115,15 @@ public final class Tracking {
     }
 
     /**
+     * The champion of a registered model; empty where there is none that a training may replace.
+     *
+     * @throws TrackingException when the server refuses, or does not answer
+     */
+    public Optional<ModelVersion> champion(String name) {
+        return ask(environment, server -> server.registry().champion(name));
+    }
+
+    /**
      * Downloads all files of a version into an empty folder.
      *
      * @throws TrackingException when they do not lie behind the server, or it does not give them

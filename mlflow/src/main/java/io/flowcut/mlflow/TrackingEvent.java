@@ -106,8 +106,7 @@ public sealed interface TrackingEvent {
             implements TrackingEvent {}
 
     /**
-     * A version of a registered model, made of artifacts of the run. It becomes the champion when there is none, when the
-     * champion was not judged, or when its figure is higher than the champion's on the same data.
+     * A version of a registered model, made of artifacts of the run. {@link ChampionAlias} says when it becomes the champion.
      *
      * @param name name of the registered model; made when it is not there
      * @param artifactPath folder in the run's artifacts that holds the model, MLmodel included
@@ -130,6 +129,9 @@ public sealed interface TrackingEvent {
 
         /** A version with this tag, which has the reason, never becomes the champion. */
         public static final String FAILED_CHECK = "flowcut.failedCheck";
+
+        /** Tag with the id of the workflow that trained the version. */
+        public static final String JOB = "flowcut.workflowId";
 
         /** What the tags begin with that hold the model's metrics. They are no field of their own, which older workers could not read. */
         public static final String METRIC = "flowcut.metric.";

@@ -172,6 +172,29 @@ class DatabricksTest {
     }
 
     @Test
+    void aVersionNamesTheFilesOfItsLoggedModelSinceTheRegistryRefusesItsId() {
+        String files = "s3://artifacts/1/logged_models/m-1/artifacts";
+        String logged = "{\"model\":{\"info\":{\"model_id\":\"m-1\",\"artifact_uri\":\"" + files + "\"}}}";
+        workspace.on("logged-models", exchange -> FakeMlflow.answer(exchange, 200, logged));
+        workspace.on("logged-models/m-1", exchange -> FakeMlflow.answer(exchange, 200, logged));
+        Outbox outbox = training();
+        workspace.on("model-versions/create", exchange -> {
+            workspace.read(exchange);
+            if (workspace.requests("model-versions/create").get(0).text().contains("models:/m-1")) {
+                FakeMlflow.answer(exchange, 400, "{\"error_code\":\"INVALID_PARAMETER_VALUE\"}");
+            } else {
+                FakeMlflow.answer(exchange, 200, "{\"model_version\":{\"version\":\"7\"}}");
+            }
+        });
+
+        assertThat(tracking().push(outbox, () -> {}).warning(trouble -> trouble))
+                .isEmpty();
+
+        assertThat(workspace.requests("model-versions/create").get(0).text())
+                .contains("\"source\":\"" + files + "\"", "\"model_id\":\"m-1\"");
+    }
+
+    @Test
     void anExperimentThatTakesNoTagTakesRuns() {
         refuse("experiments/set-experiment-tag", 403, "PERMISSION_DENIED", "No");
         assertThat(tracking().push(training(), () -> {}).troubles()).isEmpty();

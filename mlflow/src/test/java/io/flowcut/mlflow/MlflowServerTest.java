@@ -206,7 +206,7 @@ class MlflowServerTest {
             assertThat(mlflow.get(path).at("/model/info/status").asText()).endsWith("FAILED");
 
             models.complete(run, logged, registered, dataset, uri -> {});
-            server.registry().register(run, registered, Optional.of(logged.id()));
+            server.registry().register(run, registered, Optional.of(logged));
 
             JsonNode model = mlflow.get(path).at("/model/info");
             assertThat(model.path("status").asText()).endsWith("READY");
@@ -239,22 +239,97 @@ class MlflowServerTest {
         return Files.readString(copy.resolve("weights"));
     }
 
-    @Test
-    void aChampionWithoutValidationGivesWayAndWhatMetricsDoNotDecideIsSaid() throws Exception {
-        assertThat(push(trained("a", 100, "a", "heir", Optional.empty())).leftOut())
-                .isEmpty();
-        assertThat(push(trained("b", 200, "b", "heir", Optional.empty())).leftOut())
-                .singleElement(STRING)
-                .contains("is now version 2", "not validated");
-        push(trained("a", 300, "a", "heir", Optional.empty()));
-        assertThat(weightsOf("models:/heir@champion")).isEqualTo("b");
+    /** Pushes a training whose validation videos are its own. */
+    private Pushed challenge(String key, String name, Optional<Double> value, Map<String, String> tags) {
+        Outbox outbox = new Outbox(folder.resolve(key));
+        outbox.append(key, new RunStarted(name, key, 1, Map.of(), Map.of("mlflow.note.content", "Mine.")));
+        outbox.append(key, new ModelRegistered(name, "model", "", "val/AP", value, key, tags));
+        outbox.append(key, new RunEnded(Status.FINISHED, 2));
+        Pushed pushed = push(outbox);
+        assertThat(pushed.trouble()).isEmpty();
+        return pushed;
+    }
 
-        push(trained("c", 400, "c", "heir", Optional.of(0.1)));
-        assertThat(push(trained("d", 500, "d", "heir", Optional.empty())).leftOut())
+    private static Map<String, String> contest(String name, double ap, double ofChampion) {
+        ModelVersion champion = tracking("any").champion(name).orElseThrow();
+        return new ContestTags(
+                        champion.version(),
+                        champion.createdMillis(),
+                        Optional.of(new ContestTags.Scores(ap, ofChampion)),
+                        "")
+                .tags();
+    }
+
+    private static String championOf(String name) {
+        return tracking("any").findModel("models:/" + name + "@champion").version();
+    }
+
+    private static Map<String, String> tagsOfRun(String experiment, String name) throws Exception {
+        return mlflow.runs(experiment)
+                .valueStream()
+                .filter(run -> run.at("/info/run_name").asText().equals(name))
+                .map(run -> MlflowServer.tags(run.path("data")))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aContestDecidesOnlyAgainstTheVersionThatItScoredAndPromotesOnlyOnce() throws Exception {
+        assertThat(tracking("any").champion("weekly")).isEmpty();
+        challenge("a", "weekly", Optional.of(0.99), Map.of());
+        assertThat(challenge("b", "weekly", Optional.of(0.5), contest("weekly", 0.5, 0.5))
+                        .leftOut())
+                .isEmpty();
+        assertThat(championOf("weekly")).isEqualTo("1");
+        assertThat(tagsOfRun("weekly", "b")).containsEntry("flowcut.champion.decision", "notBetter");
+
+        Map<String, String> againstFirst = contest("weekly", 0.97, 0.65);
+        challenge("c", "weekly", Optional.of(0.97), againstFirst);
+        assertThat(championOf("weekly")).isEqualTo("3");
+        assertThat(challenge("late", "weekly", Optional.of(0.97), againstFirst).leftOut())
                 .singleElement(STRING)
-                .contains("stays version 3", "models:/heir/4");
-        assertThat(weightsOf("models:/heir@champion")).isEqualTo("c");
-        assertThat(weightsOf("models:/heir/latest")).isEqualTo("d");
+                .contains("stays version 3", "has not scored that version", "models:/weekly/4");
+
+        // A person takes the alias back, and the winner's outbox is sent again.
+        mlflow.post(
+                "/api/2.0/mlflow/registered-models/alias",
+                "{\"name\":\"weekly\",\"alias\":\"champion\",\"version\":\"1\"}");
+        challenge("c", "weekly", Optional.of(0.97), againstFirst);
+        assertThat(championOf("weekly")).isEqualTo("1");
+        assertThat(tagsOfRun("weekly", "c"))
+                .containsEntry("flowcut.champion.decision", "promoted")
+                .containsEntry(
+                        "mlflow.note.content",
+                        "Mine.\n\n**Champion:** models:/weekly@champion is now version 3: on the same validation videos, version 3 has an AP of 97.0, and version 1 of 65.0.");
+    }
+
+    @Test
+    void withoutScoresTheAliasStaysUnlessTheSameJobHasMadeALaterRound() throws Exception {
+        Map<String, String> job = Map.of(ModelRegistered.JOB, "self-training");
+        challenge("a", "rounds", Optional.empty(), job);
+        assertThat(challenge("b", "rounds", Optional.empty(), job).leftOut())
+                .singleElement(STRING)
+                .contains("is now version 2", "not compared");
+
+        ModelVersion champion = tracking("any").champion("rounds").orElseThrow();
+        ContestTags prevented = new ContestTags("2", champion.createdMillis(), Optional.empty(), "its files are gone");
+        assertThat(challenge("c", "rounds", Optional.empty(), prevented.tags()).leftOut())
+                .containsExactly(
+                        "models:/rounds@champion stays version 2, since its files are gone; this model is models:/rounds/3");
+        assertThat(championOf("rounds")).isEqualTo("2");
+        assertThat(tagsOfRun("rounds", "c")).containsEntry("flowcut.champion.decision", "notCompared");
+    }
+
+    @Test
+    void aRunKeepsTheLinksToItsDatasetAndToItsFirstModel() throws Exception {
+        Outbox outbox = new Outbox(folder.resolve("outbox"));
+        outbox.append("next", new RunStarted("roles", "next", 1, Map.of(), Map.of()));
+        outbox.append("next", new RunsLinked("dataset", List.of(new LinkedRun("assembly", "roles", "a"))));
+        outbox.append("next", new RunsLinked("model", List.of(new LinkedRun("training", "roles", "b"))));
+        assertThat(push(outbox).trouble()).isEmpty();
+        assertThat(tagsOfRun("roles", "next").get("mlflow.note.content"))
+                .containsOnlyOnce("Made from the dataset of [`assembly`]")
+                .containsOnlyOnce("Made from the model of [`training`]");
     }
 
     @Test
