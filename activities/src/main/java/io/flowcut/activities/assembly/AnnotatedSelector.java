@@ -27,12 +27,14 @@ import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.Provenance;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -54,11 +56,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the segments of a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset. Its masks have the score 1, like corrected tracks, and pass no filter: an object
- * that was left out would be learned as background. An image is a video of one frame. Good for one dataset.
+ * that was left out would be learned as background. An image is a video of one frame, also if it shows only background. Good for one dataset.
  */
 final class AnnotatedSelector {
     private static final Set<LabelFormat> FORMATS =
@@ -79,6 +82,8 @@ final class AnnotatedSelector {
     private final List<String> warningsOfSplit = new ArrayList<>();
     private int read;
     private long empty;
+    private long background;
+    private long withoutFile;
     private long incomplete;
     private long withoutMask;
 
@@ -97,17 +102,25 @@ final class AnnotatedSelector {
         ReadOptions options =
                 ReadOptions.parse("assembly.format", request.config().format(), List.of(), "--set assembly.format=");
         return LabelSet.with(storage, place, options, folder -> false, progress, set -> {
-            try (SelectionWriter writer = new SelectionWriter(storage.artifacts(), Provenance.ANNOTATED_DATASET);
+            try (SelectionWriter writer = new SelectionWriter(storage.artifacts());
                     LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 select(set, spill, writer);
                 ClassNames.check(List.copyOf(Sets.difference(classes, Set.of(ClassNames.NONE))), place.toString());
-                LabelSummary summary = set.summary(List.of());
+                LabelSummary summary = set.summary(List.of(backgroundImages()));
                 long leftOut = summary.leftOut().values().stream().reduce(0L, Long::sum);
                 Dropped dropped =
                         new Dropped(0, 0, 0, 0, empty, 0, 0, 0, new AssemblyResult.LeftOut(0, 0, 0, 0, 0, 0, leftOut));
                 return writer.commit(request.labels(), dropped, warnings(), List.copyOf(classes), summary.line());
             }
         });
+    }
+
+    /** A clause of the summary; empty where there are none. */
+    private String backgroundImages() {
+        return background == 0
+                ? ""
+                : Markdown.count(background, "background image")
+                        + (withoutFile == 0 ? "" : ", " + withoutFile + " of them without a label file");
     }
 
     private void select(LabelSet set, LabelSpill spill, SelectionWriter writer) {
@@ -131,30 +144,49 @@ final class AnnotatedSelector {
         if (withMasks.isEmpty()) {
             throw needsPrompts("has no masks to train on, only boxes or upright rectangles");
         }
+        if (set.format() == LabelFormat.COCO || set.format() == LabelFormat.YTVIS) {
+            leaveOutUnlabelledFiles();
+        }
         classes.addAll(set.classes());
         classes.addAll(withMasks);
         // Several files of labels may name one image.
         Map<FileSystem.Entry, List<Source>> stills = new LinkedHashMap<>();
         for (Map<Source, LabelFile> video : videos(set)) {
-            Source first = video.keySet().iterator().next();
             if (video.size() > 1) {
                 addVideo(set, video, writer);
-            } else if (!labels(first).isEmpty()) {
+            } else {
                 video.forEach((image, file) -> stills.computeIfAbsent(file.entry(), none -> new ArrayList<>())
                         .add(image));
-            } else {
-                empty++;
             }
         }
+        stills.values().forEach(this::preferObjects);
         addImages(set, stills, writer);
-        if (writer.isEmpty() && !missing.isEmpty()) {
+        if (!writer.hasObjects() && !missing.isEmpty()) {
             throw badInput(
                     place, "its images were not found in it or beside it: " + FolderListing.some(missing, NAMED));
         }
     }
 
+    /** A file of many images without a single object is a test side whose labels are withheld, and no list of background. */
+    private void leaveOutUnlabelledFiles() {
+        Set<LabelFile> labelled = byImage.keySet().stream()
+                .filter(source -> !labels(source).isEmpty())
+                .map(Source::file)
+                .collect(Collectors.toSet());
+        int all = byImage.size();
+        byImage.keySet().removeIf(source -> !labelled.contains(source.file()));
+        empty += all - byImage.size();
+    }
+
     private List<Label> labels(Source image) {
         return byImage.getOrDefault(image, List.of());
+    }
+
+    /** An image that one file lists without objects is no background if another file labels it. */
+    private void preferObjects(List<Source> ofOneImage) {
+        if (ofOneImage.stream().anyMatch(source -> !labels(source).isEmpty())) {
+            ofOneImage.removeIf(source -> labels(source).isEmpty());
+        }
     }
 
     private record Measured(FrameSize size, String digest) {}
@@ -164,18 +196,31 @@ final class AnnotatedSelector {
                 stills.keySet().stream().mapToLong(FileSystem.Entry::size).max().orElse(0);
         for (List<FileSystem.Entry> group : Iterables.partition(stills.keySet(), Parallel.filesInMemory(largest))) {
             Map<FileSystem.Entry, Measured> measured = new ConcurrentHashMap<>();
-            Parallel.forEach(group.get(0).location(), group, file -> measured.put(file, measure(file)));
+            Parallel.forEach(group.get(0).location(), group, file -> {
+                boolean hasLabels = stills.getOrDefault(file, List.of()).stream()
+                        .anyMatch(image -> !labels(image).isEmpty());
+                measure(file, hasLabels).ifPresent(image -> measured.put(file, image));
+            });
             for (FileSystem.Entry file : group) {
                 for (Source image : stills.getOrDefault(file, List.of())) {
-                    addImage(set, file.location(), Objects.requireNonNull(measured.get(file)), image, writer);
+                    Optional.ofNullable(measured.get(file))
+                            .ifPresentOrElse(
+                                    found -> addImage(set, file.location(), found, image, writer),
+                                    () -> miss(set, image));
                 }
             }
         }
     }
 
-    private Measured measure(FileSystem.Entry file) {
+    /** Empty for a damaged image without labels, which the dataset can do without. */
+    private Optional<Measured> measure(FileSystem.Entry file, boolean hasLabels) {
         try (StillImage image = new StillImage(storage, file.location())) {
-            return new Measured(image.size(), image.digest());
+            return Optional.of(new Measured(image.size(), image.digest()));
+        } catch (FlowCutException e) {
+            if (hasLabels || e.type() != ErrorType.BAD_INPUT) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 
@@ -199,6 +244,16 @@ final class AnnotatedSelector {
                 miss(set, source);
             }
             progress.finished(++read);
+        }
+        if (set.format() == LabelFormat.YOLO) {
+            // YOLO's trainers take an image without a label file as background.
+            List<LabelFile> labelled = videos.values().stream()
+                    .flatMap(video -> video.values().stream())
+                    .toList();
+            for (LabelFile file : set.imagesBeside(labelled)) {
+                Source source = new Source(file, new Label.Image(file.name(), /* frame= */ -1, 1, 1));
+                videos.put(source, new HashMap<>(Map.of(source, file)));
+            }
         }
         return onTheirSides(set, videos.values());
     }
@@ -251,11 +306,16 @@ final class AnnotatedSelector {
         progress.finished(++read);
         FrameSize size = measured.size();
         AnnotatedFrame frame = AnnotatedFrame.of(0, file, size, labels, /* tracked= */ false);
-        if (count(set, frame, labels)) {
+        if (labels.isEmpty()) {
+            background++;
+            withoutFile += byImage.containsKey(image) ? 0 : 1;
+        }
+        if (labels.isEmpty() || count(set, frame, labels)) {
             writer.add(frame.with(frame));
             String id = VideoIds.safe(Location.stem(file.name()));
             String split = sides.get(image);
-            writer.endVideo(id, file.uri(), measured.digest(), 1, size, frame.ignored(), split);
+            writer.endVideo(
+                    id, file.uri(), measured.digest(), 1, size, Provenance.ANNOTATED_DATASET, frame.ignored(), split);
         }
     }
 
@@ -292,7 +352,15 @@ final class AnnotatedSelector {
         });
         unpaired.values().forEach(frame -> writer.add(frame.with(frame)));
         String split = sides.get(files.keySet().iterator().next());
-        writer.endVideo(video.source().videoId(), folder.uri(), video.digest(), video.frames(), size, null, split);
+        writer.endVideo(
+                video.source().videoId(),
+                folder.uri(),
+                video.digest(),
+                video.frames(),
+                size,
+                Provenance.ANNOTATED_DATASET,
+                null,
+                split);
     }
 
     /** The annotated frames by their places among all frames of their folder. */

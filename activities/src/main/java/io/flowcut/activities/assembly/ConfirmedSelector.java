@@ -81,7 +81,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
         VideoEvidence.Counts counts = VideoEvidence.Counts.NONE;
         try (WorkFolder own = new WorkFolder(store.spills());
                 WorkFolder other = new WorkFolder(store.spills());
-                SelectionWriter writer = new SelectionWriter(store, run.labelledBy())) {
+                SelectionWriter writer = new SelectionWriter(store)) {
             TrackFile tracks = open(request.labels(), run, own);
             Optional<TrackFile> tracksOfCopy = copy.map(second -> open(config.copy(), second, other));
             for (SourceVideo video : run.videos()) {
@@ -108,6 +108,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
                         video.digest(),
                         video.frames(),
                         size,
+                        run.labelledBy(video),
                         video.coverage().ignored(),
                         null);
                 counts = counts.plus(evidence.counts());

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
@@ -21,7 +22,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a training dataset: for machines (dataset.json) and for people (README.md). */
+/**
+ * Describes a training dataset: for machines (dataset.json) and for people (README.md).
+ *
+ * @param expired the names of the videos that are left out, since they are gone or were replaced
+ */
 record DatasetCard(
         WriteRequest request,
         String digest,
@@ -30,6 +35,7 @@ record DatasetCard(
         List<Provenance> labelledBy,
         Reviews reviews,
         LeftOut leftOut,
+        List<String> expired,
         EvidenceWriter evidence) {
     /** Version of the layout of dataset.json. */
     private static final int FORMAT_VERSION = 1;
@@ -41,6 +47,9 @@ record DatasetCard(
         description.put("digest", digest);
         Stream<String> labels = request.selections().stream().map(SegmentSelection::labels);
         description.put("labels", labels.sorted().toList());
+        if (!expired.isEmpty()) {
+            description.put("expiredVideos", expired);
+        }
         if (!reviews.estimates().isEmpty()) {
             description.put("estimates", reviews.estimates());
         }
@@ -104,6 +113,10 @@ record DatasetCard(
                 .append(" Objects are counted in each frame, and instances in each segment.\n\n")
                 .append("| | train | val |\n|---|---|---|\n")
                 .append(row("videos", train.videos, val.videos))
+                .append(
+                        train.background + val.background == 0
+                                ? ""
+                                : row("background images among them", train.background, val.background))
                 .append(row("frames", train.frames, val.frames))
                 .append(row("objects", train.objects, val.objects))
                 .append(row("segments", train.segments, val.segments))
@@ -134,6 +147,10 @@ record DatasetCard(
         text.append(" Digest " + digest + ".\n\n");
         text.append("Masks that people drew or checked are not filtered. Left out"
                 + (evidence.isEmpty() ? "" : " of the chosen frames") + ": " + leftOut.text() + ".\n\n");
+        if (!expired.isEmpty()) {
+            text.append("Left out, since they are gone or were replaced: " + Markdown.count(expired.size(), "video")
+                    + ", which dataset.json names.\n\n");
+        }
         text.append("## Limits\n\n" + limits() + "The frames are not part of the dataset;");
         return text + " videos.jsonl says where they lie, and their licence is that of the videos.\n";
     }

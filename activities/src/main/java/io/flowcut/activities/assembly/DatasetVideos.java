@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class DatasetVideos {
      * @param ignored the pixels that were not looked at; null where there are none
      * @param split the side that an annotated dataset has it on, {@code train} or {@code val}; null where it says none
      * @param evidence where its {@link VideoEvidence} begins, counted like the offset; null where its labels were not sorted
+     * @param background true for an image without objects, and else null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record IndexedVideo(
@@ -54,7 +56,8 @@ final class DatasetVideos {
             @Nullable Rle ignored,
 
             @Nullable String split,
-            @Nullable Long evidence) {
+            @Nullable Long evidence,
+            @Nullable Boolean background) {
         /** Whether its labels are those of an annotated dataset, and not FlowCut's. */
         boolean annotated() {
             return labelledBy.has(Provenance.Source.ANNOTATED_DATASET);
@@ -72,7 +75,7 @@ final class DatasetVideos {
      * A video of the dataset.
      *
      * @param name unique in the dataset: the video's id, with the beginning of its digest where two share one
-     * @param sources where its segments stand, by content only
+     * @param sources where its segments stand; one whose video has not expired comes first
      */
     record DatasetVideo(String name, List<Source> sources, boolean validation) {
         /** The video as the first of its sources knows it. */
@@ -88,11 +91,15 @@ final class DatasetVideos {
      */
     record Source(String segments, IndexedVideo video) {}
 
-    /** @param selections the videos of each selection, by the SHA-256 of its segments */
+    /**
+     * @param selections the videos of each selection, by the SHA-256 of its segments
+     * @param expired such videos are returned too, since the names and sides of the others must not change when they expire
+     */
     static List<DatasetVideo> of(
             Map<String, List<IndexedVideo>> selections,
             AssemblyConfig config,
-            Function<IndexedVideo, Optional<FrameSample>> samples) {
+            Function<IndexedVideo, Optional<FrameSample>> samples,
+            Predicate<IndexedVideo> expired) {
         Map<String, List<Source>> byDigest = new TreeMap<>();
         selections.forEach((segments, indexed) -> {
             for (IndexedVideo video : indexed) {
@@ -100,8 +107,9 @@ final class DatasetVideos {
                         .add(new Source(segments, video));
             }
         });
-        Comparator<IndexedVideo> byName =
-                Comparator.comparing(IndexedVideo::videoId).thenComparing(IndexedVideo::uri);
+        Comparator<IndexedVideo> byName = Comparator.comparing(expired::test)
+                .thenComparing(IndexedVideo::videoId)
+                .thenComparing(IndexedVideo::uri);
         Comparator<Source> order = Comparator.comparing(Source::video, byName).thenComparing(Source::segments);
         Multiset<String> ids = HashMultiset.create();
         for (List<Source> sources : byDigest.values()) {
@@ -114,7 +122,7 @@ final class DatasetVideos {
                         video.digest(),
                         video.uri(),
                         video.frames(),
-                        /* hasObjects= */ true,
+                        /* hasObjects= */ video.background() == null && !expired.test(video),
                         Optional.ofNullable(video.split()),
                         () -> samples.apply(video)))
                 .toList();

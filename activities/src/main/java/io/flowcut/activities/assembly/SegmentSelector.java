@@ -51,7 +51,8 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 .input(request.labels())
                 .input(run.videos().stream()
                         .map(video -> video.uri() + " " + Json.text(video.coverage()) + " " + video.stride()
-                                + (video.complete().isEmpty() ? "" : Json.text(video.complete())))
+                                + (video.complete().isEmpty() ? "" : Json.text(video.complete()))
+                                + (video.origin() == null ? "" : " " + run.labelledBy(video)))
                         .collect(Collectors.joining("\n")))
                 .input("gap " + config.maxGap() + ", iou " + config.minIou() + ", score " + config.minScore()
                         + ", area " + config.minArea() + (config.pairsOnly() ? ", pairs only" : ""))
@@ -74,12 +75,11 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
     private SegmentSelection select(
             SelectRequest request, LabelRun run, Optional<TrackFile> tracks, StepProgress progress) {
         Map<String, LabelRun.SourceVideo> waiting = new TreeMap<>(run.byId());
-        SegmentFilter filter =
-                new SegmentFilter(request.config(), run.labelledBy().has(Provenance.Source.PROMPTS));
+
         Dropped dropped = Dropped.NONE;
         try (SegmentSource file = SegmentSource.open(
                         files, request.labels(), run.digests().segments());
-                SelectionWriter writer = new SelectionWriter(store, run.labelledBy())) {
+                SelectionWriter writer = new SelectionWriter(store)) {
             Optional<SegmentFile.Entry> next = file.next();
             while (next.isPresent() || !waiting.isEmpty()) {
                 // The videos without any pair come last.
@@ -90,6 +90,8 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                     throw FlowCutException.badInput(
                             request.labels(), "segments.json: video " + videoId + " is not among those of run.json");
                 }
+                Provenance method = run.labelledBy(source);
+                SegmentFilter filter = new SegmentFilter(request.config(), method.has(Provenance.Source.PROMPTS));
                 WholeFrames frames = new WholeFrames(
                         source, tracks.map(all -> all.of(videoId, progress)).orElse(TrackFile.Labels.NONE), filter);
                 for (; next.isPresent() && next.get().videoId().equals(videoId); next = file.next()) {
@@ -98,17 +100,17 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                     progress.finished(0);
                 }
                 frames.singleFrames(writer::add, progress);
-                dropped = dropped.plus(frames.dropped());
+                dropped = dropped.plus(frames.dropped()).plus(filter.dropped());
                 FrameSize size = new FrameSize(source.width(), source.height());
                 Rle ignored = source.coverage().ignored();
-                writer.endVideo(videoId, source.uri(), source.digest(), source.frames(), size, ignored, null);
+                writer.endVideo(videoId, source.uri(), source.digest(), source.frames(), size, method, ignored, null);
             }
             List<String> warnings = warnings(request, run);
             if (tracks.isEmpty() && !request.config().pairsOnly()) {
                 warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
                         + " segments.json lacks are left out; label again");
             }
-            return writer.commit(request.labels(), dropped.plus(filter.dropped()), warnings, file.classes(), "");
+            return writer.commit(request.labels(), dropped, warnings, file.classes(), "");
         }
     }
 

@@ -19,16 +19,16 @@ final class SelectionWriter implements AutoCloseable {
     private static final String TYPE = "application/x-ndjson";
 
     private final ArtifactStore store;
-    private final Provenance labelledBy;
+
     private final ArtifactSink sink;
     private final List<IndexedVideo> index = new ArrayList<>();
     private long written;
     private long offset;
     private int segments;
+    private boolean objects;
     private @Nullable Long evidence;
 
-    SelectionWriter(ArtifactStore store, Provenance labelledBy) {
-        this.labelledBy = labelledBy;
+    SelectionWriter(ArtifactStore store) {
         this.store = store;
         sink = store.create(TYPE);
     }
@@ -38,6 +38,7 @@ final class SelectionWriter implements AutoCloseable {
         sink.write(line);
         written += line.length;
         segments++;
+        objects |= !segment.segment().objects().isEmpty();
     }
 
     /** Follows the last segment of its video. */
@@ -57,6 +58,7 @@ final class SelectionWriter implements AutoCloseable {
             String digest,
             int frames,
             FrameSize size,
+            Provenance labelledBy,
             @Nullable Rle ignored,
             @Nullable String split) {
         if (segments > 0) {
@@ -72,15 +74,17 @@ final class SelectionWriter implements AutoCloseable {
                     segments,
                     ignored,
                     split,
-                    evidence));
+                    evidence,
+                    objects ? null : Boolean.TRUE));
         }
         offset = written;
         segments = 0;
+        objects = false;
         evidence = null;
     }
 
-    boolean isEmpty() {
-        return written == 0;
+    boolean hasObjects() {
+        return index.stream().anyMatch(video -> video.background() == null);
     }
 
     SegmentSelection commit(String labels, Dropped dropped, List<String> warnings, List<String> classes, String read) {

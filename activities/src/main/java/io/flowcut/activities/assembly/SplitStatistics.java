@@ -29,6 +29,11 @@ final class SplitStatistics {
 
     private double scoreSum;
     int videos;
+
+    /** Those of the videos that are images without objects. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    int background;
+
     long frames;
     long objects;
     long segments;
@@ -59,6 +64,7 @@ final class SplitStatistics {
         frames += taken.frames();
         objects += taken.objects();
         videos++;
+        background += video.background() == null ? 0 : 1;
         int length = Bisection.count(LENGTHS.length, i -> video.frames() > LENGTHS[i]);
         framesOfVideos.merge(length < LENGTHS.length ? "to " + LENGTHS[length] : "more", 1L, Long::sum);
     }

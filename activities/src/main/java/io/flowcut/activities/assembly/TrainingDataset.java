@@ -15,11 +15,8 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.Split;
-import io.flowcut.activities.video.input.FolderListing;
-import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -73,9 +70,23 @@ record TrainingDataset(Storage storage) {
                             copies.resolve(selection.segments().sha256()));
             dropped = dropped.plus(selection.dropped());
             warnings.addAll(selection.warnings());
-            replacedVideos(Location.of(selection.labels())).ifPresent(warnings::add);
         }
-        List<DatasetVideo> videos = DatasetVideos.of(index, request.config(), new VideoSamples(storage, progress)::of);
+        ExpiredVideos expired = new ExpiredVideos(
+                storage.files(),
+                request.selections().stream()
+                        .map(selection -> Location.of(selection.labels()))
+                        .toList(),
+                index.values().stream().flatMap(List::stream).toList(),
+                progress);
+        List<DatasetVideo> all =
+                DatasetVideos.of(index, request.config(), new VideoSamples(storage, progress)::of, expired::contains);
+        List<DatasetVideo> videos =
+                all.stream().filter(video -> !expired.contains(video.video())).toList();
+        List<String> expiredNames = all.stream()
+                .filter(video -> expired.contains(video.video()))
+                .map(DatasetVideo::name)
+                .toList();
+        warnings.addAll(expired.warnings(expiredNames));
         if (videos.isEmpty()) {
             throw FlowCutException.badInput(
                     request.selections().stream().map(SegmentSelection::labels).collect(Collectors.joining(", ")),
@@ -88,7 +99,9 @@ record TrainingDataset(Storage storage) {
         if (val.videos.isEmpty()
                 && !request.config().confirm()
                 && request.config().valShare() > 0) {
-            warnings.add(Split.whyNone(videos.size()));
+            warnings.add(Split.whyNone(videos.stream()
+                    .filter(video -> video.video().background() == null)
+                    .count()));
         } else if (train.videos.stream()
                 .anyMatch(video -> Split.VAL.equals(video.video().split()))) {
             warnings.add("images of a given validation side are trained on, since "
@@ -136,6 +149,7 @@ record TrainingDataset(Storage storage) {
                 methods(videos),
                 reviews,
                 dropped.objects(),
+                expiredNames,
                 evidence);
         output.write("README.md", card.markdown().getBytes(StandardCharsets.UTF_8));
         output.write(DESCRIPTION, Json.readable(card.description()));
@@ -144,28 +158,6 @@ record TrainingDataset(Storage storage) {
                 .filter(line -> !line.isEmpty())
                 .toList();
         return new AssemblyResult(digest, train.statistics.split(), val.statistics.split(), dropped, warnings, read);
-    }
-
-    /** The assembly does without the frames, so without this warning only the training would notice them. */
-    private Optional<String> replacedVideos(Location folder) {
-        FileSystem labels = storage.files();
-        // An annotated dataset may be a single file.
-        Optional<LabelRun> run = labels.isFolder(folder) ? LabelRun.find(labels, folder) : Optional.empty();
-        if (run.isEmpty()) {
-            return Optional.empty();
-        }
-        MovedVideos places = LabelRun.places(labels, folder);
-        List<String> replaced = run.get().videos().stream()
-                .filter(video -> places.findsAnother(video.uri(), video.digest()))
-                .map(video ->
-                        Location.of(places.find(video.uri(), video.digest())).toString())
-                .distinct()
-                .toList();
-        return replaced.isEmpty()
-                ? Optional.empty()
-                : Optional.of(FolderListing.some(replaced, 3)
-                        + ": not the video that was labelled, so training will refuse it;" + " put that one beside "
-                        + folder + ", and assemble again");
     }
 
     private List<IndexedVideo> readIndex(ArtifactRef ref) {

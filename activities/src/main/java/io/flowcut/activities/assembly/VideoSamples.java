@@ -34,12 +34,17 @@ final class VideoSamples {
         try {
             return unreachable ? Optional.empty() : FrameSample.of(storage, video.uri(), video.digest(), progress);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.STORAGE || progress.attempt() <= PATIENCE) {
-                throw e;
-            }
+            rethrowUnlessLasting(e, progress);
             LOG.warn("the search for copies ends: {}", e.getMessage());
             unreachable = true;
             return Optional.empty();
+        }
+    }
+
+    /** Returns only if the videos have been out of reach in several attempts. */
+    static void rethrowUnlessLasting(FlowCutException failure, StepProgress progress) {
+        if (failure.type() != ErrorType.STORAGE || progress.attempt() <= PATIENCE) {
+            throw failure;
         }
     }
 }

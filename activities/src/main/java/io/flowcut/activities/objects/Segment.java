@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * A few frames of a video with the objects that are seen in all of them: one training sample.
  *
  * @param frames indices of the frames, ascending, at least two; a still image is the same frame twice
- * @param objects at least one
+ * @param objects none only in an image of background
  */
 public record Segment(List<Integer> frames, List<SegmentObject> objects) {
     public Segment {
         frames = List.copyOf(frames);
         objects = List.copyOf(objects);
-        if (frames.size() < 2 || objects.isEmpty()) {
-            throw new IllegalArgumentException("a segment needs two frames and an object");
+        if (frames.size() < 2) {
+            throw new IllegalArgumentException("a segment needs two frames");
         }
         for (SegmentObject object : objects) {
             if (object.masks().size() != frames.size()) {

@@ -6,16 +6,16 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.graph.Traverser;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.Markdown;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The rule by which assembly and exports divide videos between training and validation. The copies and parts of a recording form a group, which stays on one side.
- * The groups with the smallest hashes are kept for validation, so a further video moves hardly any other, and the order of the videos does not count.
+ * A group is kept for validation if its hash lies below the share, so its side does not depend on the other groups. The exception is a collection
+ * that would have objects on one side only: the group that is nearest to the threshold then crosses it.
  */
 public final class Split {
 
@@ -46,9 +47,13 @@ public final class Split {
     /** Two numbers that differ by more are rather a date and a time. */
     private static final int LONGEST_EXCERPT_SECONDS = 300;
 
+    /** So many hexadecimal digits fit into a double. */
+    private static final int HASH_DIGITS = 13;
+
     /**
      * @param content the same for all ranges and regions of one video, such as its digest
      * @param uri the same for all its channels
+     * @param hasObjects whether it gives its side any object; a video that is left out gives none
      * @param side the one that an annotated dataset has it on
      * @param sample asked for only if another video has as many frames; empty where the frames cannot be read
      */
@@ -61,6 +66,9 @@ public final class Split {
             Supplier<Optional<FrameSample>> sample) {}
 
     private record Sampled(String content, FrameSample sample, double mean) {}
+
+    /** @param position in [0, 1), evenly distributed */
+    private record Group(List<Video> videos, double position) {}
 
     private final double share;
     private final int seed;
@@ -79,26 +87,35 @@ public final class Split {
         boolean given = hasSide(videos, VAL)
                 && videos.stream().anyMatch(video -> !video.side().equals(Optional.of(VAL)));
         List<Video> validation = new ArrayList<>();
-        List<List<Video>> withObjects = new ArrayList<>();
-        List<List<Video>> empty = new ArrayList<>();
-        for (List<Video> group : groups(videos)) {
-            if (given && hasSide(group, VAL)) {
-                group.stream()
+        List<Group> withObjects = new ArrayList<>();
+        List<Group> empty = new ArrayList<>();
+        for (Group group : groups(videos)) {
+            if (given && hasSide(group.videos(), VAL)) {
+                group.videos().stream()
                         .filter(video -> video.side().orElse(VAL).equals(VAL))
                         .forEach(validation::add);
-            } else if (!given || !hasSide(group, TRAIN)) {
-                (group.stream().anyMatch(Video::hasObjects) ? withObjects : empty).add(group);
+            } else if (!given || !hasSide(group.videos(), TRAIN)) {
+                (group.videos().stream().anyMatch(Video::hasObjects) ? withObjects : empty).add(group);
             }
         }
-        long wanted = Math.round(share * withObjects.size());
-        if (withObjects.size() > 1) {
-            wanted = Math.max(1, Math.min(wanted, withObjects.size() - 1));
-        }
-        if (wanted > 0) {
-            withObjects.stream().limit(wanted).forEach(validation::addAll);
-            empty.stream().limit(Math.round(share * empty.size())).forEach(validation::addAll);
+        withObjects.stream().limit(keptOf(withObjects)).forEach(group -> validation.addAll(group.videos()));
+        if (!validation.isEmpty()) {
+            empty.stream().filter(this::isBelowShare).forEach(group -> validation.addAll(group.videos()));
         }
         return validation.stream().map(Video::content).collect(Collectors.toSet());
+    }
+
+    private boolean isBelowShare(Group group) {
+        return group.position() < share;
+    }
+
+    /** How many of the groups with objects are kept for validation. */
+    private long keptOf(List<Group> groups) {
+        if (groups.size() < 2) {
+            return Math.round(share * groups.size());
+        }
+        long below = groups.stream().filter(this::isBelowShare).count();
+        return Math.max(1, Math.min(below, groups.size() - 1));
     }
 
     private static String recording(String uri) {
@@ -119,8 +136,8 @@ public final class Split {
         return videos.stream().anyMatch(video -> video.side().equals(Optional.of(side)));
     }
 
-    /** In the order of their hashes. */
-    private Collection<List<Video>> groups(List<Video> videos) {
+    /** In the order of their positions. */
+    private List<Group> groups(List<Video> videos) {
         ListMultimap<String, Video> byContent = Multimaps.index(videos, Video::content);
         SetMultimap<String, String> links = HashMultimap.create();
         BiConsumer<String, String> link = (one, other) -> {
@@ -136,7 +153,7 @@ public final class Split {
                         .toList(),
                 link);
 
-        Map<String, List<Video>> groups = new TreeMap<>();
+        List<Group> groups = new ArrayList<>();
         NavigableSet<String> waiting = new TreeSet<>(byContent.keySet());
         while (!waiting.isEmpty()) {
             String first = waiting.first();
@@ -145,9 +162,29 @@ public final class Split {
                 waiting.remove(content);
                 group.addAll(byContent.get(content));
             }
-            groups.put(Sha256.of(seed + " " + first), group);
+            groups.add(new Group(group, position(group)));
         }
-        return groups.values();
+        groups.sort(Comparator.comparingDouble(Group::position));
+        return groups;
+    }
+
+    /**
+     * A recording has the position of its first part, so that later parts do not move it. Of copies the highest position counts, so that a further
+     * copy never moves a training video into validation.
+     */
+    private double position(List<Video> group) {
+        Comparator<Video> firstPart =
+                Comparator.comparing(Video::uri, new NaturalOrder()).thenComparing(Video::content);
+        return Multimaps.index(group, video -> recording(video.uri())).asMap().values().stream()
+                .map(parts -> Collections.min(parts, firstPart))
+                .mapToDouble(first -> position(first.content()))
+                .max()
+                .orElseThrow();
+    }
+
+    private double position(String content) {
+        String hash = Sha256.of(seed + " " + content);
+        return Long.parseLong(hash.substring(0, HASH_DIGITS), 16) / Math.pow(16, HASH_DIGITS);
     }
 
     private static void linkCopies(List<Video> videos, BiConsumer<String, String> link) {
@@ -161,10 +198,11 @@ public final class Split {
                 continue;
             }
             List<Sampled> sampled = new ArrayList<>();
-            ofOneLength.forEach(video -> video.sample()
-                    .get()
-                    .ifPresent(sample -> sampled.add(new Sampled(video.content(), sample, sample.mean()))));
-            unread += ofOneLength.size() - sampled.size();
+            for (Video video : ofOneLength) {
+                Optional<FrameSample> sample = video.sample().get();
+                sample.ifPresent(frames -> sampled.add(new Sampled(video.content(), frames, frames.mean())));
+                unread += sample.isEmpty() && video.hasObjects() ? 1 : 0;
+            }
             linkSimilar(sampled, link);
         }
         if (unread > 0) {

@@ -32,6 +32,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -207,10 +209,8 @@ class AssemblyTest {
 
     @Test
     void tracksThatWereChangedAreNotTrustedUntilTheyAreBack() throws IOException {
-        LabelOutput output = labels("a")
-                .video("v", digest(1))
-                .track("v", 0.9, 5, square(0))
-                .segment("v", 0, 1, 0.9, square(0), square(1));
+        LabelOutput output =
+                labels("a").present("v").track("v", 0.9, 5, square(0)).segment("v", 0, 1, 0.9, square(0), square(1));
         String labels = output.write();
         Files.writeString(folder.resolve("a/annotations.json"), "{}");
         assertThat(assemble("out", NO_VAL, labels).warnings())
@@ -219,6 +219,48 @@ class AssemblyTest {
                 .contains("annotations.json is missing or was changed");
         assemble("out", NO_VAL, output.write());
         assertThat(segments("out")).containsExactly("[0,1] 1", "[5,5] 1");
+    }
+
+    private Map<String, String> sides(String out) throws IOException {
+        Map<String, String> sides = new TreeMap<>();
+        for (String line : Files.readAllLines(folder.resolve(out).resolve("videos.jsonl"))) {
+            JsonNode video = new JsonMapper().readTree(line);
+            sides.put(video.get("video_id").asText(), video.get("split").asText());
+        }
+        return sides;
+    }
+
+    @Test
+    void videosThatAreGoneOrReplacedAreLeftOutByNameAndTheOthersKeepTheirSides() throws IOException {
+        LabelOutput output = labels("a");
+        for (int i = 0; i < 12; i++) {
+            output.present("v" + i).segment("v" + i, 0, 1, 0.9, square(i), square(i));
+        }
+        String labels = output.write();
+        assertThat(assemble("before", CONFIG, labels).warnings()).isEmpty();
+        Files.delete(folder.resolve("a/v3.mp4"));
+        Files.writeString(folder.resolve("a/v7.mp4"), "another video");
+
+        assertThat(assemble("after", CONFIG, labels).warnings())
+                .containsExactly("left out of the dataset, since the videos are gone or were replaced: v3, v7");
+
+        Map<String, String> expected = sides("before");
+        expected.keySet().removeAll(List.of("v3", "v7"));
+        assertThat(sides("after")).isEqualTo(expected);
+        assertThat(json("after", "dataset.json").get("expiredVideos")).hasToString("[\"v3\",\"v7\"]");
+    }
+
+    @Test
+    void labelsWhoseVideosAllLieElsewhereAreAssembledWithAWarning() throws IOException {
+        String labels = labels("a")
+                .video("v", digest(1))
+                .segment("v", 0, 1, 0.9, square(0), square(1))
+                .write();
+        assertThat(assemble("out", NO_VAL, labels).warnings())
+                .singleElement()
+                .asString()
+                .contains("no video of these labels is found", "/videos/v.mp4");
+        assertThat(sides("out")).containsOnlyKeys("v");
     }
 
     @Test
@@ -254,8 +296,8 @@ class AssemblyTest {
         String b = second.write();
         AssemblyResult result = assemble("out", CONFIG, a, b);
         assertThat(assemble("again", CONFIG, b, a)).isEqualTo(result);
-        assertThat(result.train().videos()).isEqualTo(6);
-        assertThat(result.val().videos()).isEqualTo(2);
+        assertThat(result.train().videos()).isEqualTo(5);
+        assertThat(result.val().videos()).isEqualTo(3);
         assertThat(result.train().segments() + result.val().segments()).isEqualTo(12);
         JsonNode train = json("out", "train.json");
         JsonNode val = json("out", "val.json");
@@ -276,7 +318,7 @@ class AssemblyTest {
             {"name":"segmentations","type":"array","items":{"type":"object","properties":{\
             "size":{"type":"array","items":{"type":"long"},"required":true},\
             "counts":{"type":"string","required":true}}},"required":true}""");
-        assertThat(Files.readString(folder.resolve("out/README.md"))).contains("| videos | 6 | 2 |");
+        assertThat(Files.readString(folder.resolve("out/README.md"))).contains("| videos | 5 | 3 |");
         assertThat(json("out", "statistics.json").at("/train/framesBetween/1").asInt()
                         + json("out", "statistics.json")
                                 .at("/val/framesBetween/1")

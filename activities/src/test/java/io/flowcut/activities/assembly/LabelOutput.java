@@ -35,6 +35,7 @@ final class LabelOutput {
     private final List<Sample> samples = new ArrayList<>();
     private final Map<String, String> parts = new HashMap<>();
     private final Map<String, List<Track>> tracks = new HashMap<>();
+    private final Map<String, String> files = new HashMap<>();
     private int maxGap = 4;
     private String labelledBy = "motion";
 
@@ -84,6 +85,13 @@ final class LabelOutput {
                                 0,
                                 Footage.FROM_FILE)));
         return this;
+    }
+
+    /** A video whose file exists. Those of {@link #video} do not. */
+    LabelOutput present(String id) throws IOException {
+        Path file = Files.writeString(Files.createDirectories(folder).resolve(id + ".mp4"), id);
+        files.put(id, file.toUri().toString());
+        return video(id, Sha256.of(file));
     }
 
     LabelOutput matchedWith(int gap) {
@@ -173,10 +181,10 @@ final class LabelOutput {
 
     private String run(String segmentsDigest, String tracksDigest) {
         List<String> videos = new ArrayList<>();
-        digests.forEach((id, digest) ->
-                videos.add("{\"videoId\":\"" + id + "\",\"uri\":\"file:///videos/" + id + ".mp4\",\"digest\":\""
-                        + digest + "\",\"frames\":20,\"width\":40,\"height\":20,\"steps\":[],\"shots\":[0]"
-                        + parts.getOrDefault(id, "") + "}"));
+        digests.forEach((id, digest) -> videos.add("{\"videoId\":\"" + id + "\",\"uri\":\""
+                + files.getOrDefault(id, "file:///videos/" + id + ".mp4") + "\",\"digest\":\""
+                + digest + "\",\"frames\":20,\"width\":40,\"height\":20,\"steps\":[],\"shots\":[0]"
+                + parts.getOrDefault(id, "") + "}"));
         return "{\"name\":\"x\",\"labelledBy\":\"" + labelledBy + "\",\"digests\":{\"segments\":\"" + segmentsDigest
                 + "\",\"annotations\":\"" + tracksDigest + "\",\"dataset\":\"" + tracksDigest + "\"},\"videos\":["
                 + String.join(",", videos)

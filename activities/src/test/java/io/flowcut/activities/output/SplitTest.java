@@ -7,9 +7,9 @@ import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +46,7 @@ class SplitTest {
     @Test
     void eachSideHasObjectsOrElseNothingIsKeptForValidation() {
         assertThat(sides(video("a", "a", true), video("b", "b", true), video("c", "c", false)))
-                .containsOnly(Set.of("a"), Set.of("b"));
+                .containsOnly(Set.of("a"), Set.of("b"), Set.of("a", "c"), Set.of("b", "c"));
         assertThat(sides(video("a", "a", true), video("c", "c", false))).containsOnly(Set.of());
     }
 
@@ -69,14 +69,65 @@ class SplitTest {
     }
 
     @Test
-    void videosWithoutCopiesAreDrawnByTheHashOfSeedAndDigestAsInEveryRelease() {
-        List<String> digests = List.of("a", "b", "c", "d", "e");
+    void videosAreDrawnByTheHashOfSeedAndDigestAsInEveryRelease() {
+        List<Split.Video> videos = numbered(400);
 
-        assertThat(new Split(0.2, 7)
-                        .validation(digests.stream()
-                                .map(one -> video(one, one, true))
-                                .toList()))
-                .containsExactly(Collections.min(digests, Comparator.comparing(one -> Sha256.of("7 " + one))));
+        assertThat(new Split(0.25, 7).validation(videos))
+                .hasSizeBetween(80, 120)
+                .containsExactlyInAnyOrderElementsOf(videos.stream()
+                        .map(Split.Video::content)
+                        .filter(content -> Sha256.of("7 " + content).charAt(0) < '4')
+                        .toList());
+    }
+
+    private static List<Split.Video> numbered(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> video("v" + i, "v" + i, true))
+                .toList();
+    }
+
+    @Test
+    void aVideoKeepsItsSideWhileOthersArriveAndExpire() {
+        List<Split.Video> videos = numbered(300);
+        Split split = new Split(0.2, 0);
+        Set<String> all = split.validation(videos);
+        for (int first = 0; first < 250; first += 10) {
+            List<Split.Video> month = videos.subList(first, first + 50);
+            assertThat(split.validation(month))
+                    .containsExactlyInAnyOrderElementsOf(month.stream()
+                            .map(Split.Video::content)
+                            .filter(all::contains)
+                            .toList());
+        }
+    }
+
+    @Test
+    void aSmallCollectionBorrowsAVideoForValidationAndNeverOneThatWasTrainedOn() {
+        for (int seed = 0; seed < 20; seed++) {
+            Set<String> trained = new HashSet<>();
+            for (int count = 3; count < 30; count++) {
+                Set<String> validation = new Split(0.1, seed).validation(numbered(count));
+                assertThat(validation).isNotEmpty().noneMatch(trained::contains);
+                numbered(count).stream()
+                        .map(Split.Video::content)
+                        .filter(video -> !validation.contains(video))
+                        .forEach(trained::add);
+            }
+        }
+    }
+
+    @Test
+    void laterPartsAndCopiesMoveNoVideoIntoValidation() {
+        List<Split.Video> before = new ArrayList<>(numbered(40));
+        before.addAll(List.of(video("z", "day_part2.mp4", true), filmed("y", 8, 0)));
+        List<Split.Video> after = new ArrayList<>(before);
+        after.addAll(List.of(video("a", "day_part10.mp4", true), filmed("b", 8, 2)));
+        for (int seed = 0; seed < 30; seed++) {
+            Set<String> earlier = new Split(0.3, seed).validation(before);
+            Set<String> later = new Split(0.3, seed).validation(after);
+            assertThat(later.contains("z")).isEqualTo(earlier.contains("z"));
+            assertThat(later.contains("y") && !earlier.contains("y")).isFalse();
+        }
     }
 
     @Test

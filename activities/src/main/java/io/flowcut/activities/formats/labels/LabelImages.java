@@ -1,14 +1,19 @@
 package io.flowcut.activities.formats.labels;
 
+import com.google.common.collect.Multimaps;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the images of labels where the tools that write them put them. */
@@ -62,6 +67,25 @@ final class LabelImages {
         return Stream.concat(beside, others)
                 .flatMap(path -> find(follow(folder, path), stem).stream())
                 .findFirst();
+    }
+
+    List<LabelFile> beside(List<LabelFile> known) {
+        List<LabelFile> others = new ArrayList<>();
+        Multimaps.index(known, image -> image.location().parent()).asMap().forEach((folder, inFolder) -> {
+            // The same image in another format has the same labels.
+            Set<String> stems = inFolder.stream()
+                    .map(image -> Location.stem(image.location().name()))
+                    .collect(Collectors.toSet());
+            new TreeMap<>(files.in(folder)).forEach((name, file) -> {
+                if (FrameFiles.isImage(name)
+                        && !name.startsWith(".")
+                        && !stems.contains(Location.stem(name))
+                        && !files.masksIn(folder).containsKey(name)) {
+                    others.add(file);
+                }
+            });
+        });
+        return others;
     }
 
     /** Where a relative path leads. */

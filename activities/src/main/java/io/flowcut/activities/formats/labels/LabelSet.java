@@ -117,6 +117,11 @@ public record LabelSet(
         };
     }
 
+    /** The other images in the folders of some images, without those that are masks of their neighbours. */
+    public List<LabelFile> imagesBeside(List<LabelFile> known) {
+        return images.beside(known);
+    }
+
     /** By identity, the object that one of a file's objects divided from. */
     public Map<Long, Long> parents(LabelFile file) {
         return options.has(Variant.NO_IDENTITIES) ? Map.of() : readers.get(0).parents(file);

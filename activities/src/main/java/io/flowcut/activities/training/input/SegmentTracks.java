@@ -34,6 +34,7 @@ final class SegmentTracks {
 
     void add(Example segment) {
         segments.add(segment.frames());
+        segment.frames().forEach(frame -> frames.computeIfAbsent(frame, none -> new ArrayList<>()));
         // The objects of one segment are different ones, however much they overlap.
         Set<Chain> taken = new HashSet<>();
         for (SegmentObject object : segment.objects()) {

@@ -9,7 +9,7 @@ import java.util.List;
  * Where the labels of each example lie in {@code train.json} or {@code val.json}. It is kept in the artifact store, so that only the first leg of a
  * training reads the whole file.
  *
- * @param segments an {@link Entry} for each segment with objects, in the order of the file
+ * @param segments an {@link Entry} for each segment with objects and each background image, in the order of the file
  * @param frames one for each frame of these, with the objects of all segments that hold it
  */
 record SideIndex(List<VisFile.Category> categories, StoredList.Pages segments, StoredList.Pages frames) {

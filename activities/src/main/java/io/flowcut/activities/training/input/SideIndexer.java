@@ -84,7 +84,7 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
                         && Objects.requireNonNull(mentions.peek()).segment() == id) {
                     own.add(mentions.next());
                 }
-                if (own.isEmpty()) {
+                if (own.isEmpty() && !isBackground(element)) {
                     continue;
                 }
                 Segment segment = segment(element, own);
@@ -116,7 +116,10 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
                 if (!ids.add(id(id))) {
                     throw id.problem("another video has this id");
                 }
-                Optional.ofNullable(bySegment.remove(id(id))).ifPresent(own -> all.add(segment(element.fields(), own)));
+                List<Mention> own = Objects.requireNonNullElse(bySegment.remove(id(id)), List.of());
+                if (!own.isEmpty() || isBackground(element.fields())) {
+                    all.add(segment(element.fields(), own));
+                }
             });
             if (!bySegment.isEmpty()) {
                 Mention stray = bySegment.values().iterator().next().get(0);
@@ -127,6 +130,13 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
             lists.add(all);
             return lists.finish();
         }
+    }
+
+    /** Only an annotated dataset says that a segment without annotations has no objects. */
+    private boolean isBackground(JsonPlace element) {
+        JsonPlace source = element.get("source_video");
+        DatasetVideo video = source.isMissing() ? null : videos.get(source.text());
+        return video != null && video.annotated();
     }
 
     private Segment segment(JsonPlace element, List<Mention> mentions) {
@@ -188,17 +198,21 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
                 }
             }
             for (Segment segment : all) {
-                boolean complete = segment.video().isComplete(segment.frames())
-                        && places(segment).stream()
-                                .allMatch(place -> segment.objects() == mostObjects.getOrDefault(place, 0));
+                boolean complete = segment.runs().isEmpty()
+                        || (segment.video().isComplete(segment.frames())
+                                && places(segment).stream()
+                                        .allMatch(place -> segment.objects() == mostObjects.getOrDefault(place, 0)));
                 segments.add(new Entry(segment.video().name(), segment.frames(), segment.runs(), complete));
             }
             holding.forEach((place, own) -> {
                 List<Integer> frame = List.of(place.frame());
                 List<Run> runs =
                         own.stream().flatMap(segment -> segment.runs().stream()).toList();
-                frames.add(
-                        new Entry(place.video(), frame, runs, own.get(0).video().isComplete(frame)));
+                frames.add(new Entry(
+                        place.video(),
+                        frame,
+                        runs,
+                        runs.isEmpty() || own.get(0).video().isComplete(frame)));
             });
         }
 

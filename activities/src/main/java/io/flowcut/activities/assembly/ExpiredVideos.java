@@ -1,0 +1,84 @@
+package io.flowcut.activities.assembly;
+
+import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.video.input.FolderListing;
+import io.flowcut.activities.video.probe.MissingVideos;
+import io.flowcut.activities.video.probe.MovedVideos;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The videos whose labels have outlived them: they are gone, or another video lies in their place. No model can learn from these, so a dataset leaves
+ * them out. Where not a single video is found, they most likely lie on another machine, and the dataset keeps them all.
+ */
+final class ExpiredVideos {
+    private static final int NAMED = 5;
+
+    private record Recorded(String uri, String digest) {}
+
+    private final Set<String> gone = new HashSet<>();
+    private final Set<Recorded> replaced = new HashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /** @param labels the label outputs and annotated datasets that the videos come from */
+    ExpiredVideos(FileSystem files, List<Location> labels, List<IndexedVideo> videos, StepProgress progress) {
+        labels.forEach(folder -> findReplaced(files, folder));
+        // The images of an annotated dataset have just been read.
+        List<String> uris = videos.stream()
+                .filter(video -> !video.annotated())
+                .map(IndexedVideo::uri)
+                .toList();
+        try {
+            gone.addAll(MissingVideos.among(files, uris));
+        } catch (FlowCutException e) {
+            VideoSamples.rethrowUnlessLasting(e, progress);
+            warnings.add("expired videos are not left out, since they cannot be looked for: " + e.getMessage());
+        }
+        if (!videos.isEmpty() && videos.stream().allMatch(this::contains)) {
+            List<String> causes = videos.stream().map(this::cause).distinct().toList();
+            warnings.add("no video of these labels is found, so a training needs them back in their place: "
+                    + FolderListing.some(causes, NAMED));
+            gone.clear();
+            replaced.clear();
+        }
+    }
+
+    private void findReplaced(FileSystem files, Location folder) {
+        // An annotated dataset may be a single file.
+        Optional<LabelRun> run = files.isFolder(folder) ? LabelRun.find(files, folder) : Optional.empty();
+        if (run.isPresent()) {
+            MovedVideos places = LabelRun.places(files, folder);
+            run.get().videos().stream()
+                    .filter(video -> places.findsAnother(video.uri(), video.digest()))
+                    .map(video -> new Recorded(places.find(video.uri(), video.digest()), video.digest()))
+                    .forEach(replaced::add);
+        }
+    }
+
+    boolean contains(IndexedVideo video) {
+        return gone.contains(video.uri()) || replaced.contains(new Recorded(video.uri(), video.digest()));
+    }
+
+    private String cause(IndexedVideo video) {
+        return Location.of(video.uri()) + (gone.contains(video.uri()) ? "" : ": not the video that was labelled");
+    }
+
+    /** @param leftOut the names of the videos that the dataset lacks for this reason */
+    List<String> warnings(List<String> leftOut) {
+        List<String> all = new ArrayList<>(warnings);
+        if (!leftOut.isEmpty()) {
+            all.add("left out of the dataset, since the videos are gone or were replaced: "
+                    + FolderListing.some(leftOut, NAMED)
+                    + (leftOut.size() > NAMED ? "; dataset.json names them all" : ""));
+        }
+        return all;
+    }
+}
