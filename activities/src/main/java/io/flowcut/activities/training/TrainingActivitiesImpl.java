@@ -16,8 +16,10 @@ import io.flowcut.activities.training.run.StoredFolder;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingActivities;
+import io.flowcut.workflows.training.TrainingActivities.ContestRequest;
 import io.flowcut.workflows.training.TrainingActivities.DataRequest;
 import io.flowcut.workflows.training.TrainingActivities.LabelsRequest;
 import io.flowcut.workflows.training.TrainingActivities.LegRequest;
@@ -35,7 +37,7 @@ public record TrainingActivitiesImpl(
         ArtifactStore store, TrainingBackend backend, DatasetReader datasets, FileSystem outputs, LegLength length)
         implements TrainingActivities {
     /** To be raised when the same model gets other metrics. */
-    private static final int VALIDATION_VERSION = 2;
+    private static final int VALIDATION_VERSION = 3;
 
     private static final String METRICS = "application/vnd.flowcut.validation+json";
 
@@ -79,18 +81,20 @@ public record TrainingActivitiesImpl(
     private Validation validate(ValidationRequest request, String key, Runnable alive) {
         Validation found = withModel(
                 request.model(), model -> backend.validate(model, request.data().uri(), request.config(), alive));
-        long now = System.currentTimeMillis();
-        Validation timed = new Validation(
-                request.step(),
-                now,
-                found.ap50(),
-                found.ap(),
-                found.segments(),
-                found.samples(),
-                found.score(),
-                found.classes());
-        store.link(key, store.put(METRICS, Json.bytes(timed)));
+        Validation timed = found.at(request.step(), System.currentTimeMillis());
+        // A video that was left out may be back the next time.
+        if (timed.hasMetrics() && timed.leftOut().isEmpty()) {
+            store.link(key, store.put(METRICS, Json.bytes(timed)));
+        }
         return timed;
+    }
+
+    @Override
+    public Contest holdContest(ContestRequest request) {
+        return ActivityBoundary.call(progress -> withModel(
+                request.model(),
+                model -> backend.compare(
+                        model, request.contest(), request.data().uri(), request.config(), () -> progress.finished(0))));
     }
 
     @Override

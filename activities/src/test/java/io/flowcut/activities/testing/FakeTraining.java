@@ -1,6 +1,8 @@
 package io.flowcut.activities.testing;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
@@ -12,6 +14,7 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
@@ -21,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +112,27 @@ public final class FakeTraining implements TrainingBackend {
             throw new FlowCutException(ErrorType.OUT_OF_MEMORY, "memory does not suffice");
         }
         return new Session(config, clips);
+    }
+
+    @Override
+    public void recordVideos(Path model, String dataset, NetworkConfig network) {
+        // Its clips come from no video.
+    }
+
+    @Override
+    public Contest compare(Path model, Contest contest, String dataset, TrainingConfig config, Runnable alive) {
+        Path champion = Location.of(contest.folder()).path().orElseThrow();
+        if (Arrays.equals(weights(model), weights(champion))) {
+            return contest.preventedBy("the two are the same model");
+        }
+        return contest.scored(
+                validate(model, dataset, config, alive), validate(champion, dataset, config, alive), List.of());
+    }
+
+    private static byte[] weights(Path model) {
+        return DiskFiles.FAST
+                .read(Location.of(model.resolve("model.safetensors")))
+                .orElseThrow();
     }
 
     /** The more steps, the better. */

@@ -225,7 +225,7 @@ final class ExportCommand extends BaseCommand {
                 return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
             }
         });
-        if (run.isPresent() && format.hasImages(target)) {
+        if ((run.isPresent() || dataset.isAssembled()) && format.hasImages(target)) {
             export.images().with(images -> leaveOut(images.missing(), dataset));
         }
         write(export);

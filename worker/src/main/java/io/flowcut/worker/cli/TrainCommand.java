@@ -105,7 +105,9 @@ final class TrainCommand extends BaseCommand {
                 data,
                 name == null ? folderName : name,
                 model,
-                released.training().loop());
+                released.training().loop(),
+                ofUser.settings().keySet(),
+                new RegisteredModels(environment()));
         tracking().artifactTrouble().ifPresent(this::note);
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)

@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
                     .ifPresent(metrics -> metrics.classes()
                             .forEach((name, ap50) ->
                                     terminal.out().printf(Locale.ROOT, "  %s: AP50 %.1f%n", name, 100 * ap50)));
+            result.contest().ifPresent(scores -> terminal.out().println(line(scores)));
             terminal.warn(result.warnings());
             result.runUrl().ifPresent(url -> terminal.out().println("MLflow: " + url));
             terminal.out().println("model: " + Location.of(result.modelUri()));
@@ -35,11 +37,23 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
             json.put("classAp50", metrics.classes());
             metrics.score().ifPresent(score -> json.put("score", score));
         });
+        result.contest().ifPresent(scores -> json.put("contest", scores));
         json.put("rounds", result.rounds().size());
         json.put("model", result.modelUri());
         result.runUrl().ifPresent(url -> json.put("mlflow", url));
         json.put("warnings", result.warnings());
         return json;
+    }
+
+    private static String line(ContestScores scores) {
+        return String.format(
+                Locale.ROOT,
+                "contest: AP %.1f against %.1f of the champion, version %s, on %d validation segments: %s",
+                100 * scores.ap(),
+                100 * scores.championAp(),
+                scores.championVersion(),
+                scores.segments(),
+                scores.ap() > scores.championAp() ? "won" : "not better");
     }
 
     private static String line(RoundResult round) {

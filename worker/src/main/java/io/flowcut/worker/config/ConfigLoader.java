@@ -119,6 +119,11 @@ public final class ConfigLoader {
         return build(given);
     }
 
+    /** The keys that the settings of a request give, whether they are nested or not. */
+    public static Set<String> keysOfRequest(Map<String, Object> settings) {
+        return flatten("settings", "", Json.COMPACT.valueToTree(settings)).keySet();
+    }
+
     /** Loads the settings that run.json has recorded. */
     public static FlowCutConfig ofRun(JsonNode sections) {
         return build(flatten("run.json", "", sections));

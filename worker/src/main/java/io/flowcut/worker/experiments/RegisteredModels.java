@@ -15,17 +15,23 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.Contest;
+import io.flowcut.workflows.training.TrainingRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies a version from MLflow's registry into the artifact store before a job starts. The job then names that folder, so it
  * keeps its version when an alias moves, and its workers need no access to the registry.
  */
 public final class RegisteredModels {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RegisteredModels.class);
 
     private final TrackedFiles s3;
     private final Tracking tracking;
@@ -53,6 +59,33 @@ public final class RegisteredModels {
     /** The same for the model that a training starts from. */
     public FlowCutConfig forTraining(FlowCutConfig given, Function<ModelVersion, String> fetch) {
         return resolve(given, "network.weights", given.training().network().weights(), fetch);
+    }
+
+    /** The same training with the champion that its model has to beat. A training is worth having without that, so the registry may be away. */
+    public TrainingRequest withChampion(TrainingRequest training, Storage storage) {
+        return training.with(
+                training.registerAs().filter(any -> tracking.hasServer()).flatMap(name -> contest(name, storage)));
+    }
+
+    private Optional<Contest> contest(String name, Storage storage) {
+        Optional<ModelVersion> champion;
+        try {
+            champion = tracking.impatient().champion(name);
+        } catch (TrackingException e) {
+            LOG.info("the champion of {} is not known: {}", name, e.getMessage());
+            return Optional.of(
+                    Contest.against("", 0, "").preventedBy("the registry did not answer when the training began"));
+        }
+        return champion.map(version -> contest(version, storage));
+    }
+
+    private Contest contest(ModelVersion champion, Storage storage) {
+        try {
+            return Contest.against(champion.version(), champion.createdMillis(), fetch(champion, storage));
+        } catch (FlowCutException e) {
+            return Contest.against(champion.version(), champion.createdMillis(), "")
+                    .preventedBy("its files could not be fetched: " + e.getMessage());
+        }
     }
 
     private FlowCutConfig resolve(FlowCutConfig given, String key, String uri, Function<ModelVersion, String> fetch) {

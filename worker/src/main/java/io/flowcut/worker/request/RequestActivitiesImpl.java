@@ -5,6 +5,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -149,14 +150,22 @@ final class RequestActivitiesImpl implements RequestActivities {
         return UnknownClasses.cover(fetched, log::info).pipeline();
     }
 
-    /** The same for the model that a training starts from. */
-    TrainingConfig withModel(TrainingConfig given, String output) {
+    /**
+     * The same for the model that a training starts from, whose input size the training keeps.
+     *
+     * @param settings those of the request
+     */
+    TrainingConfig withModel(TrainingConfig given, Map<String, Object> settings, String output) {
         JobOutput.of(output).checkStart(given.network());
         RegisteredModels registry = new RegisteredModels(environment);
-        return registry.forTraining(
-                        Settings.with(FlowCutConfig.DEFAULT, Map.of("training", given)),
-                        model -> registry.fetch(model, storage))
-                .training();
+        FlowCutConfig fetched = registry.forTraining(
+                Settings.with(FlowCutConfig.DEFAULT, Map.of("training", given)),
+                model -> registry.fetch(model, storage));
+        return EarlierModel.inheritSize(fetched.training(), ConfigLoader.keysOfRequest(settings), storage.files());
+    }
+
+    TrainingRequest withChampion(TrainingRequest training) {
+        return new RegisteredModels(environment).withChampion(training, storage);
     }
 
     private static boolean knowsAttributes() {
@@ -242,17 +251,18 @@ final class RequestActivitiesImpl implements RequestActivities {
             TrainingConfig config = withModel(
                     ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
                             .training(),
+                    asked.settings(),
                     output.uri());
             return new Opening<>(
                     output.place(),
-                    () -> new TrainingRequest(
+                    () -> withChampion(new TrainingRequest(
                             name,
                             dataset,
                             output.uri(),
                             config,
                             asked.registerAs(),
                             knowsAttributes(),
-                            Optional.empty()));
+                            Optional.empty())));
         });
     }
 }

@@ -112,14 +112,14 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         AssembleRequest assembly = new AssembleRequest(List.of(first.output()), dataset, filters, Optional.of(name));
         String model = uri(root.resolve(SelfTrainStage.TRAIN.folder()));
         boolean attributes = first.request().searchAttributes();
-        TrainingRequest training = new TrainingRequest(
+        TrainingRequest training = requests.withChampion(new TrainingRequest(
                 name,
                 dataset,
                 model,
-                requests.withModel(config.training(), model),
+                requests.withModel(config.training(), request.settings(), model),
                 request.registerAs(),
                 attributes,
-                Optional.empty());
+                Optional.empty()));
         PipelineConfig prediction = prediction(layout.inherited(), root);
 
         String key = runKey(job, layout, training);

@@ -100,7 +100,13 @@ public record JobResult(
         TrainResult result = as(TrainResult.class);
         List<RoundResult> rounds = history().model().rounds();
         return new TrainingResult(
-                rounds.get(0).data(), rounds, result.round(), result.model(), result.runUrl(), result.warnings());
+                rounds.get(0).data(),
+                rounds,
+                result.round(),
+                result.model(),
+                result.runUrl(),
+                result.warnings(),
+                result.contest());
     }
 
     public SelfTrainResult selfTrained() {

@@ -2,9 +2,11 @@ package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
+import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -80,9 +83,15 @@ public final class Submissions {
      *
      * @param model name in MLflow's registry that the model becomes a version of; empty: it is not registered
      * @param releasedLoop what the same command meant in release 0.5.0. If that job is still running, it is joined, since a second one would share its output
+     * @param given the keys of the settings that the user has given
      */
     public static Job.Kind<TrainingResult> training(
-            String dataset, String name, Optional<String> model, TrainingLoopConfig releasedLoop) {
+            String dataset,
+            String name,
+            Optional<String> model,
+            TrainingLoopConfig releasedLoop,
+            Set<String> given,
+            RegisteredModels registry) {
         return job -> {
             String missing = "no dataset.json there; expected what flowcut dataset assemble wrote";
             String uri = uri(dataset, folder -> Files.isRegularFile(folder.resolve("dataset.json")), missing);
@@ -91,19 +100,23 @@ public final class Submissions {
                     new TrainingRequest(name, uri, job.output().uri(), config, model, attributes, Optional.empty());
             TrainingConfig usual = job.config().training();
             TrainingRequest released = requestOf.apply(Settings.with(usual, Map.of("loop", releasedLoop)));
-            TrainingRequest request =
-                    isRunning(job, WorkflowIds.training(released)) ? released : requestOf.apply(usual);
+            TrainingRequest request = isRunning(job, WorkflowIds.training(released))
+                    ? released
+                    : registry.withChampion(
+                            requestOf.apply(EarlierModel.inheritSize(
+                                    usual, given, job.storage().files())),
+                            job.storage());
             String id = WorkflowIds.training(request);
             WorkflowOptions shown =
                     shown(id, "Train the model", name, output(job.output().uri()), Map.of("training", name));
-            TrainRequest given = new TrainRequest(
+            TrainRequest asked = new TrainRequest(
                     uri,
                     request.output(),
                     ConfigLoader.asRequest(Settings.with(FlowCutConfig.DEFAULT, Map.of("training", request.config()))),
                     Optional.of(name),
                     model);
             return new Job.Submission<>(
-                    JobKind.TRAINING, given, request, shown, /* overwritten= */ false, JobResult::trained);
+                    JobKind.TRAINING, asked, request, shown, /* overwritten= */ false, JobResult::trained);
         };
     }
 

@@ -12,31 +12,31 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.TrainedModels;
+import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetClips;
-import io.flowcut.activities.training.input.LabelledVideos;
-import io.flowcut.activities.training.rounds.HeldBackValidation;
 import io.flowcut.activities.training.rounds.LabelSelector;
+import io.flowcut.activities.training.rounds.ModelValidation;
 import io.flowcut.activities.training.rounds.NextLabels;
 import io.flowcut.activities.training.rounds.NextLabels.RoundDataset;
-import io.flowcut.activities.training.rounds.SegmentValidation;
-import io.flowcut.activities.training.rounds.ValidationSamples;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.DjlTrainingSession;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ModelsConfig;
-import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -46,12 +46,6 @@ import java.util.Optional;
  */
 record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, Host host, Engines engines)
         implements TrainingBackend {
-    /** Segments of a validation at most: enough for a stable metric, and done in about a minute. */
-    private static final int VALIDATION_SEGMENTS = 200;
-
-    /** Lowest score of an object in a validation; average precision needs unsure objects as well. */
-    private static final double VALIDATION_SCORE = 0.05;
-
     private static final String DEVICE_KEY = "training.device";
 
     @Override
@@ -85,30 +79,41 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     }
 
     @Override
+    public void recordVideos(Path model, String dataset, NetworkConfig network) {
+        try (AssembledDataset data = AssembledDataset.open(dataset, storage)) {
+            List<String> digests = data.videos(Split.TRAIN).stream()
+                    .map(AssembledDataset.DatasetVideo::digest)
+                    .toList();
+            videosOf(network.weights()).plus(digests).write(model);
+        }
+    }
+
+    private TrainingVideos videosOf(String model) {
+        return TrainingVideos.of(model, models.open(), storage.files());
+    }
+
+    @Override
     public Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive) {
         try (ModelRuntime runtime = runtime(config);
                 Lease<InstanceModel> loaded =
                         networks(runtime).trained().find(model.toString()).open();
                 AssembledDataset data = AssembledDataset.open(dataset, storage)) {
-            ValidationSamples samples =
-                    new ValidationSamples(new LabelledVideos(storage), PredictionConfig.DEFAULT.minScore());
-            Optional<Validation> heldBack = data.heldBackWindows() == 0
-                    ? Optional.empty()
-                    : Optional.of(new HeldBackValidation(data, predictor(model, runtime), storage)
-                            .process(loaded.model().summary().classes(), samples, frames -> alive.run()));
-            Validation metrics = heldBack.filter(any -> !data.hasValidationVideos())
-                    .orElseGet(() -> new SegmentValidation(data, storage, VALIDATION_SEGMENTS)
-                            .process(loaded.model(), VALIDATION_SCORE, samples, alive));
-            ArtifactRef sheet = storage.artifacts().put("image/png", samples.png());
-            return new Validation(
-                    0,
-                    0,
-                    metrics.ap50(),
-                    metrics.ap(),
-                    metrics.segments(),
-                    Optional.of(sheet),
-                    heldBack.flatMap(Validation::score),
-                    metrics.classes());
+            return new ModelValidation(data, storage, videosOf(config.network().weights()), alive)
+                    .validate(loaded.model(), predictor(model, runtime));
+        }
+    }
+
+    @Override
+    public Contest compare(Path model, Contest contest, String dataset, TrainingConfig config, Runnable alive) {
+        try (ModelRuntime runtime = runtime(config);
+                AssembledDataset data = AssembledDataset.open(dataset, storage)) {
+            TrainedModels trained = networks(runtime).trained();
+            return new ModelValidation(data, storage, videosOf(config.network().weights()), alive)
+                    .compare(
+                            trained.find(model.toString()),
+                            trained.find(contest.folder()),
+                            videosOf(contest.folder()),
+                            contest);
         }
     }
 

@@ -142,7 +142,7 @@ class AnnotatedDatasetsTest extends CommandTest {
         assertThat(out.toString()).contains("missing or damaged: ", "lost.txt", "1 objects have a box but no mask");
         assertThat(out.toString())
                 .contains(
-                        "yolo: read as YOLO labels (classes of data.yaml): 3 frames, 3 objects (polygons 3; no identities); classes: dog 2, cat 1;"
+                        "yolo: read as YOLO labels (classes of data.yaml; 1 background image): 3 frames, 3 objects (polygons 3; no identities); classes: dog 2, cat 1;"
                                 + " left out: objects whose images are missing 1, objects without a mask 1",
                         "left out: 2 objects (2 of annotated datasets)");
         assertThat(folder.resolve("dataset/README.md")).content().contains("with the masks of annotated datasets");
@@ -204,6 +204,58 @@ class AnnotatedDatasetsTest extends CommandTest {
 
         assertThat(folder.resolve("training/model/model.json")).content().contains("cat", "dog", "horse");
         assertThat(json("training/training.json").get("rounds")).hasSize(2);
+    }
+
+    @Test
+    void backgroundImagesAreKeptOnBothSidesAndAnImageThatIsGoneIsLeftOut() throws IOException {
+        writeYolo();
+        image("yolo/images/train/bare.jpg");
+        image("yolo/images/val/plain.jpg");
+        text("yolo/images/val/damaged.jpg", "no image");
+        succeed("dataset", "assemble", path("yolo"), "--out", path("dataset"));
+        assertThat(out.toString()).contains("3 background images, 2 of them without a label file", "damaged.jpg");
+        assertThat(json("dataset/statistics.json").findValuesAsText("background"))
+                .containsExactly("2", "1");
+
+        succeed("export", path("dataset"), "--format", "yolo", "--out", path("exported"));
+        assertThat(folder.resolve("exported/images/train").toFile().list()).hasSize(4);
+        assertThat(folder.resolve("exported/images/val").toFile().list()).hasSize(2);
+
+        Files.delete(folder.resolve("yolo/images/train/b.jpg"));
+        succeed("export", path("dataset"), "--format", "yolo", "--out", path("later"));
+        assertThat(folder.resolve("later/images/train").toFile().list()).hasSize(3);
+        assertThat(folder.resolve("later/images/val").toFile().list()).hasSize(2);
+
+        for (String preset : List.of("scene", "tiny")) {
+            succeed(
+                    "train",
+                    "--data",
+                    path("dataset"),
+                    "--preset",
+                    preset,
+                    "--set=training.steps=2",
+                    "--out",
+                    path(preset));
+            assertThat(json(preset + "/training.json")
+                            .at("/rounds/0/last/segments")
+                            .asInt())
+                    .isEqualTo(2);
+            assertThat(json(preset + "/training.json").at("/rounds/0/report/unreadableVideos"))
+                    .hasToString("[\"b\"]");
+        }
+    }
+
+    @Test
+    void aCocoFileWithoutAnyObjectIsNoListOfBackground() throws IOException {
+        writeCoco();
+        image("coco/test2017/t.png");
+        text("coco/annotations/instances_test2017.json", """
+                {"images": [{"id": 1, "file_name": "t.png", "width": 64, "height": 48}], "categories": [{"id": 18, "name": "dog"}], "annotations": []}""");
+        succeed("dataset", "assemble", path("coco"), "--out", path("dataset"));
+        assertThat(Files.readAllLines(folder.resolve("dataset/videos.jsonl")))
+                .singleElement()
+                .asString()
+                .contains("c.png");
     }
 
     @Test

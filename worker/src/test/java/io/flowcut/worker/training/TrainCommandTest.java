@@ -285,6 +285,50 @@ class TrainCommandTest {
     }
 
     @Test
+    void theChampionIsScoredOnThisWeeksValidationVideosAlsoByATrainingThatMissedTheRegistry() throws Exception {
+        lastLine(run(
+                "contest", mlflow.uri(), new FakeTraining(), train("first", "contested", "--set=training.steps=20")));
+        Path grown = AssembledFolder.write(folder.resolve("grown"));
+        Files.writeString(grown.resolve("val.json"), "{\"videos\": []}");
+        List<String> second = List.of(
+                "train",
+                "--data",
+                grown.toString(),
+                "--out",
+                folder.resolve("second").toString(),
+                "--register=contested",
+                "--json",
+                "--set=training.steps=40");
+        FakeTraining training = new FakeTraining();
+
+        lastLine(TrainingProgram.run(
+                Map.of("MLFLOW_EXPERIMENT_NAME", "contest"), training, second.toArray(String[]::new)));
+        Run pushed = run(
+                "contest",
+                mlflow.uri(),
+                training,
+                List.of("tracking", "push", folder.resolve("second").toString()));
+        assertThat(pushed.out() + pushed.err()).contains("stays version 1", "has not scored that version");
+
+        for (int again = 0; again < 2; again++) {
+            JsonNode result = lastLine(run("contest", mlflow.uri(), training, second));
+            assertThat(result.get("warnings")).isEmpty();
+            assertThat(result.has("contest"))
+                    .as("the champion does not meet itself")
+                    .isEqualTo(again == 0);
+        }
+
+        assertThat(training.steps).hasValue(40);
+        String champion = "/api/2.0/mlflow/registered-models/alias?name=contested&alias=champion";
+        JsonNode version = mlflow.get(champion).get("model_version");
+        assertThat(version.get("version").asText()).isEqualTo("2");
+        assertThat(mlflow.get("/api/2.0/mlflow/runs/get?run_id="
+                                + version.get("run_id").asText())
+                        .toString())
+                .contains("contest/AP", "contest/championAP", "version 2 has an AP of 16.7, and version 1 of 9.1");
+    }
+
+    @Test
     void aTrainingThatStartsFromARegisteredModelIsLinkedToItsRunAndMayNotReplaceItsStart() throws Exception {
         lastLine(run("first", mlflow.uri(), new FakeTraining(), train("first", "weekly")));
         String earlier = readBack("first", "weekly").at("/champion/run").asText();

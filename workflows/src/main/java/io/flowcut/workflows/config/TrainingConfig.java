@@ -6,7 +6,8 @@ import io.flowcut.workflows.upgrade.Strict;
 public record TrainingConfig(
         NetworkConfig network, TrainingLoopConfig loop, AugmentationConfig augmentation, RoundsConfig rounds)
         implements Strict {
-    private static final int STRIDE = 32;
+    /** The input size of a network is a multiple of it. */
+    public static final int STRIDE = 32;
 
     public static final TrainingConfig DEFAULT = new TrainingConfig(
             NetworkConfig.DEFAULT, TrainingLoopConfig.DEFAULT, AugmentationConfig.DEFAULT, RoundsConfig.DEFAULT);

@@ -66,7 +66,7 @@ public record TrainingLoopConfig(
 
         @Setting(
                 value =
-                        "validations without a better AP50, or with an unchanged score on held-back tracks, after which a round stops early; 0 = never",
+                        "validations without a better AP, or with an unchanged score on held-back tracks, after which a round stops early; 0 = never",
                 min = 0,
                 max = 1000)
         int patience,

@@ -27,7 +27,13 @@ public final class TrainModelImpl extends Training implements RequestWorkflows.T
             RoundResult best = trained.bestRound();
             Optional<Double> ap50 = best.model().validation().map(Validation::ap50);
             return new TrainResult(
-                    "done", trained.modelUri(), best.round(), ap50, trained.runUrl(), trained.warnings());
+                    "done",
+                    trained.modelUri(),
+                    best.round(),
+                    ap50,
+                    trained.runUrl(),
+                    trained.warnings(),
+                    trained.contest());
         });
     }
 }

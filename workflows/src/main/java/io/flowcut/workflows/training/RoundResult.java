@@ -2,7 +2,9 @@ package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A finished round.
@@ -27,4 +29,13 @@ public record RoundResult(
         Optional<Validation> last,
         ArtifactRef curve,
         Optional<StepReport> report,
-        boolean counts) {}
+        boolean counts) {
+
+    /** What its steps and its last validation have left out, and what makes its metrics doubtful. */
+    public List<String> warnings() {
+        return Stream.concat(
+                        report.flatMap(StepReport::warning).stream(),
+                        last.stream().flatMap(validation -> validation.warnings().stream()))
+                .toList();
+    }
+}

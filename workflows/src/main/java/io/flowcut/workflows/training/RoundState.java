@@ -52,9 +52,10 @@ public record RoundState(
                 round, startedMillis, step, checkpoint, rateScale / 2, setbacks + 1, last, best, stale, report);
     }
 
-    /** The same with a model that was validated, or kept without metrics. */
-    RoundState judged(TrainedModel model) {
-        boolean better = model.betterThan(best);
+    /** The same with the model of the present step. One without metrics takes the place of all before it. */
+    RoundState judged(ArtifactRef files, Optional<Validation> validation) {
+        TrainedModel model = new TrainedModel(step, files, validation.filter(Validation::hasMetrics));
+        boolean better = model.validation().isEmpty() || model.betterThan(best);
         int since = better ? 0 : stale + 1;
         Optional<Double> score = model.validation().flatMap(Validation::score);
         Optional<Double> before = last.flatMap(Validation::score);
@@ -70,6 +71,6 @@ public record RoundState(
         }
         Optional<TrainedModel> kept = better ? Optional.of(model) : best;
         return new RoundState(
-                round, startedMillis, step, checkpoint, rateScale, setbacks, model.validation(), kept, since, report);
+                round, startedMillis, step, checkpoint, rateScale, setbacks, validation, kept, since, report);
     }
 }

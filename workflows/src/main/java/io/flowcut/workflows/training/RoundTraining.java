@@ -162,6 +162,6 @@ final class RoundTraining {
                     .to("Validate the model of step " + state.step())
                     .validateModel(new ValidationRequest(data, config, model, state.step())));
         }
-        state = state.judged(new TrainedModel(state.step(), model, metrics));
+        state = state.judged(model, metrics);
     }
 }

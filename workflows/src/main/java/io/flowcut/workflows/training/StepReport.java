@@ -2,7 +2,9 @@ package io.flowcut.workflows.training;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.upgrade.Added;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What an optimizer step brought.
@@ -14,6 +16,7 @@ import java.util.Map;
  * @param gradientNorm norm of all gradients before clipping
  * @param seconds time that a step takes, the mean over the last ones
  * @param reducedBatch the batch that fitted into memory, if that of the settings did not; else 0
+ * @param unreadableVideos the first {@value #MOST_NAMED} of the videos that the steps so far have left out
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record StepReport(
@@ -23,7 +26,15 @@ public record StepReport(
         double learningRate,
         double gradientNorm,
         double seconds,
-        @Added int reducedBatch) {
+        @Added int reducedBatch,
+        @Added List<String> unreadableVideos) {
+
+    /** Keeps histories and heartbeats small. */
+    public static final int MOST_NAMED = 20;
+
+    public StepReport {
+        unreadableVideos = unreadableVideos == null ? List.of() : List.copyOf(unreadableVideos);
+    }
 
     public StepReport(
             long step,
@@ -32,6 +43,14 @@ public record StepReport(
             double learningRate,
             double gradientNorm,
             double seconds) {
-        this(step, loss, terms, learningRate, gradientNorm, seconds, 0);
+        this(step, loss, terms, learningRate, gradientNorm, seconds, 0, List.of());
+    }
+
+    /** The line that names the unreadable videos; empty where there are none. */
+    Optional<String> warning() {
+        return Optional.of(unreadableVideos)
+                .filter(names -> !names.isEmpty())
+                .map(names -> "left out of the training, since the videos are gone, have changed or cannot be read: "
+                        + String.join(", ", names) + (names.size() < MOST_NAMED ? "" : " and perhaps others"));
     }
 }

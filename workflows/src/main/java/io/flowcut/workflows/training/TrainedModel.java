@@ -3,8 +3,10 @@ package io.flowcut.workflows.training;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.RoundsConfig;
+import io.temporal.workflow.Workflow;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A model that training made.
@@ -29,8 +31,18 @@ public record TrainedModel(long step, ArtifactRef files, Optional<Validation> va
 
     /** Whether this model is known to be better than another. */
     boolean betterThan(Optional<TrainedModel> other) {
-        double metric = validation.map(Validation::measure).orElse(0.0);
-        return other.isEmpty()
-                || metric > other.get().validation().map(Validation::measure).orElse(0.0);
+        if (other.isEmpty()) {
+            return true;
+        }
+        boolean better = exceeds(other.get(), Validation::measure);
+        boolean released = exceeds(other.get(), Validation::releasedMeasure);
+        // Only where the two differ, so that most histories need no marker.
+        boolean ranksByAp = better == released || Workflow.getVersion("ranks by AP", Workflow.DEFAULT_VERSION, 1) == 1;
+        return ranksByAp ? better : released;
+    }
+
+    private boolean exceeds(TrainedModel other, Function<Validation, Double> measure) {
+        return validation.map(measure).orElse(0.0)
+                > other.validation.map(measure).orElse(0.0);
     }
 }

@@ -13,6 +13,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
+import io.flowcut.workflows.training.TrainingActivities.ContestRequest;
 import io.flowcut.workflows.training.TrainingActivities.DataRequest;
 import io.flowcut.workflows.training.TrainingActivities.LabelsRequest;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
@@ -26,10 +27,12 @@ import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -105,7 +108,9 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
             }
             RoundResult result = rounds.result(best().map(RoundResult::model));
             finished.add(result);
-            if (!result.counts() || finished.size() >= config.rounds().count()) {
+            if (!result.counts()
+                    || result.model().validation().isEmpty()
+                    || finished.size() >= config.rounds().count()) {
                 return publish(request, state.first());
             }
             int next = finished.size() + 1;
@@ -181,7 +186,11 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
         PublishRequest publish =
                 new PublishRequest(request.name(), id, request.config(), finished, best, request.output());
         String model = cpu.to("Publish the model of round " + best).publishModel(publish);
-        List<String> warnings = new ArrayList<>();
+        Optional<Contest> contest = request.contest().map(open -> hold(open, request.config(), first));
+        begun = begun.map(asked -> asked.with(contest));
+        Set<String> warnings = new LinkedHashSet<>();
+        finished.forEach(round -> warnings.addAll(round.warnings()));
+        contest.ifPresent(held -> warnings.addAll(held.warnings()));
         best().orElseThrow().model().failure(request.config().rounds()).ifPresent(warnings::add);
         try {
             trackEnd(Stage.FINISHED, "").trouble().ifPresent(warnings::add);
@@ -190,7 +199,28 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
             // The model is there; that MLflow was not told is no reason to fail.
             warnings.add("tracking: " + FailureCause.of(e).message());
         }
-        return new TrainingResult(first, finished, best, model, runUrl, warnings);
+        return new TrainingResult(
+                first, finished, best, model, runUrl, List.copyOf(warnings), contest.flatMap(Contest::scores));
+    }
+
+    /** The model is in its place by now, so a champion that cannot be scored is no reason to fail. */
+    private Contest hold(Contest contest, TrainingConfig config, TrainingData data) {
+        TrainedModel model = best().orElseThrow().model();
+        if (model.validation().filter(metrics -> metrics.segments() > 0).isEmpty()) {
+            return contest.preventedBy("the training has no validation videos");
+        }
+        if (!contest.obstacle().isEmpty() || Workflow.getVersion("contest", Workflow.DEFAULT_VERSION, 1) != 1) {
+            return contest;
+        }
+        enter("validate");
+        try {
+            return TRAINER.to("Compare the model with the champion, version " + contest.version())
+                    .holdContest(new ContestRequest(data, config, model.files(), contest));
+        } catch (ActivityFailure e) {
+            CancellationScope.throwCanceled();
+            return contest.preventedBy(
+                    "the contest has failed: " + FailureCause.of(e).message());
+        }
     }
 
     @Override
@@ -229,7 +259,7 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
                 steps,
                 round.flatMap(RoundState::report),
                 round.map(RoundState::setbacks).orElse(0),
-                round.flatMap(RoundState::last),
+                round.flatMap(RoundState::last).filter(Validation::hasMetrics),
                 round.flatMap(RoundState::best).flatMap(TrainedModel::validation),
                 runUrl);
     }

@@ -52,6 +52,9 @@ public interface TrainingActivities {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ValidationRequest(TrainingData data, TrainingConfig config, ArtifactRef model, long step) {}
 
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record ContestRequest(TrainingData data, TrainingConfig config, ArtifactRef model, Contest contest) {}
+
     /**
      * Labels of a trained model for the next round.
      *
@@ -87,6 +90,9 @@ public interface TrainingActivities {
 
     /** Metrics of a model; those of one that was judged before come from the store. */
     Validation validateModel(ValidationRequest request);
+
+    /** Scores a model and the champion on the validation videos that neither has learned from. */
+    Contest holdContest(ContestRequest request);
 
     /** Predicts the labels of the next round, and writes them as a dataset. */
     TrainingData predictLabels(LabelsRequest request);

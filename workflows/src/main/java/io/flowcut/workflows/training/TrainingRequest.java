@@ -3,6 +3,7 @@ package io.flowcut.workflows.training;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param registerAs name of the model in MLflow's registry; empty: it is not registered
  * @param searchAttributes whether the service knows our search attributes
  * @param resumeFrom where an earlier run of this workflow stopped; empty for the first
+ * @param contest with the champion of {@code registerAs}; empty where there is none, or no registry
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record TrainingRequest(
@@ -24,22 +26,45 @@ public record TrainingRequest(
         TrainingConfig config,
         Optional<String> registerAs,
         boolean searchAttributes,
-        Optional<TrainingState> resumeFrom) {
+        Optional<TrainingState> resumeFrom,
+        @Added Optional<Contest> contest) {
+
+    public TrainingRequest {
+        contest = contest == null ? Optional.empty() : contest;
+    }
+
+    /** Without a champion. */
+    public TrainingRequest(
+            String name,
+            String dataset,
+            String output,
+            TrainingConfig config,
+            Optional<String> registerAs,
+            boolean searchAttributes,
+            Optional<TrainingState> resumeFrom) {
+        this(name, dataset, output, config, registerAs, searchAttributes, resumeFrom, Optional.empty());
+    }
+
+    public TrainingRequest with(Optional<Contest> other) {
+        return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, resumeFrom, other);
+    }
 
     /** The same for a caller that makes the rounds itself. */
     public TrainingRequest inOneRound() {
         TrainingConfig once =
                 Settings.with(config, Map.of("rounds", Settings.with(config.rounds(), Map.of("count", 1))));
-        return new TrainingRequest(name, dataset, output, once, registerAs, searchAttributes, resumeFrom);
+        return new TrainingRequest(name, dataset, output, once, registerAs, searchAttributes, resumeFrom, contest);
     }
 
     /** The same request without what earlier runs have done; the store has its checkpoints. */
     TrainingRequest fromTheStart() {
-        return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, Optional.empty());
+        return new TrainingRequest(
+                name, dataset, output, config, registerAs, searchAttributes, Optional.empty(), contest);
     }
 
     TrainingRequest resumingFrom(TrainingState state) {
-        return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, Optional.of(state));
+        return new TrainingRequest(
+                name, dataset, output, config, registerAs, searchAttributes, Optional.of(state), contest);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.upgrade.Added;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,6 +21,8 @@ import java.util.TreeMap;
  * @param samples image of some predictions
  * @param score on the confirmed tracks that the dataset holds back, in [0, 1]; empty where it holds none back
  * @param classes the AP50 of each class that was validated; empty for a model without classes
+ * @param leftOut a digest of the validation videos that were left out; empty where none was
+ * @param warnings what was left out, and what makes the metrics doubtful
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Validation(
@@ -30,11 +33,28 @@ public record Validation(
         int segments,
         Optional<ArtifactRef> samples,
         @Added Optional<Double> score,
-        @Added Map<String, Double> classes) {
+        @Added Map<String, Double> classes,
+        @Added String leftOut,
+        @Added List<String> warnings) {
 
     public Validation {
         score = score == null ? Optional.empty() : score;
         classes = classes == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(classes));
+        leftOut = leftOut == null ? "" : leftOut;
+        warnings = warnings == null ? List.of() : List.copyOf(warnings);
+    }
+
+    /** With nothing left out. */
+    public Validation(
+            long step,
+            long timeMillis,
+            double ap50,
+            double ap,
+            int segments,
+            Optional<ArtifactRef> samples,
+            Optional<Double> score,
+            Map<String, Double> classes) {
+        this(step, timeMillis, ap50, ap, segments, samples, score, classes, "", List.of());
     }
 
     /** Without classes. */
@@ -56,11 +76,27 @@ public record Validation(
 
     /** The same with a score on held-back tracks. */
     public Validation scored(double heldBack) {
-        return new Validation(step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack), classes);
+        return new Validation(
+                step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack), classes, leftOut, warnings);
+    }
+
+    /** The same for the model of a step, at a time. */
+    public Validation at(long modelStep, long millis) {
+        return new Validation(modelStep, millis, ap50, ap, segments, samples, score, classes, leftOut, warnings);
+    }
+
+    /** False where nothing was left to validate on; the warnings then say why. */
+    public boolean hasMetrics() {
+        return segments > 0 || score.isPresent();
     }
 
     /** What the models of a training are compared by. */
     double measure() {
+        return score.orElse(ap);
+    }
+
+    /** The same in the histories of 0.6.0 and earlier. */
+    double releasedMeasure() {
         return score.orElse(ap50);
     }
 }

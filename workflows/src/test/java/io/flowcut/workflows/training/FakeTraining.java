@@ -1,7 +1,19 @@
 package io.flowcut.workflows.training;
 
+import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.training.TrackingActivities.Tracked;
+import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
+import io.flowcut.workflows.training.TrainingActivities.ContestRequest;
+import io.flowcut.workflows.training.TrainingActivities.DataRequest;
+import io.flowcut.workflows.training.TrainingActivities.LabelsRequest;
+import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
+import io.flowcut.workflows.training.TrainingActivities.LegRequest;
+import io.flowcut.workflows.training.TrainingActivities.LegResult;
+import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
+import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
+import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
 import io.temporal.activity.Activity;
 import io.temporal.client.ActivityCompletionException;
 import java.util.List;
@@ -10,6 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 
 /** Activities of a training that take no time, and note what they were asked for. */
 class FakeTraining implements TrainingActivities, TrackingActivities {
@@ -18,6 +32,14 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
 
     /** AP50 of a model by round and step. */
     volatile Function<ValidationRequest, Double> figure = request -> request.step() / 1000.0;
+
+    /** Empty: half of the AP50. */
+    volatile Function<ValidationRequest, Optional<Double>> ap = request -> Optional.empty();
+
+    volatile ToIntFunction<ValidationRequest> segments = request -> 3;
+    volatile List<String> warnings = List.of();
+    volatile UnaryOperator<Contest> contest = UnaryOperator.identity();
+    volatile Optional<Contest> trackedContest = Optional.empty();
 
     volatile Function<ValidationRequest, Optional<Double>> score = request -> Optional.empty();
 
@@ -94,7 +116,24 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     @Override
     public Validation validateModel(ValidationRequest request) {
         calls.add("validate " + request.step());
-        return new Validation(request.step(), 1, figure.apply(request), 0.1, 3, Optional.empty(), score.apply(request));
+        double ap50 = figure.apply(request);
+        return new Validation(
+                request.step(),
+                1,
+                ap50,
+                ap.apply(request).orElse(ap50 / 2),
+                segments.applyAsInt(request),
+                Optional.empty(),
+                score.apply(request),
+                Map.of(),
+                "",
+                warnings);
+    }
+
+    @Override
+    public Contest holdContest(ContestRequest request) {
+        calls.add("contest with " + request.model().uri());
+        return contest.apply(request.contest());
     }
 
     @Override
@@ -112,6 +151,7 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     @Override
     public Tracked bringUpToDate(TrackingRequest request) {
         if (request.stage() != Stage.RUNNING) {
+            trackedContest = request.training().contest();
             calls.add((request.stage() + " " + request.cause()).strip());
         }
         return new Tracked(Optional.of("http://mlflow/run"), Optional.empty());

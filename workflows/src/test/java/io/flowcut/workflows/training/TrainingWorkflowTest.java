@@ -11,7 +11,9 @@ import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +118,54 @@ class TrainingWorkflowTest {
         assertThat(progress.best().orElseThrow().ap50()).isEqualTo(0.9);
         assertThat(progress.progress().state()).isEqualTo("done");
         assertThat(progress.progress().done()).isEqualTo(100);
+    }
+
+    @Test
+    void theModelWithTheBestApIsKeptAlthoughAnotherHasTheSameAp50(TestWorkflowEnvironment environment) {
+        steps.figure = request -> 1.0;
+        steps.ap = request -> Optional.of(request.step() == 40 ? 0.97 : 0.65);
+        TrainingResult result = start(environment).trainModel(request(60, 20, 0, 1));
+        assertThat(result.bestRound().model().step()).isEqualTo(40);
+    }
+
+    private static TrainingRequest withChampion(TrainingRequest request) {
+        return request.with(Optional.of(Contest.against("3", 1, "file:/store/models/3")));
+    }
+
+    @Test
+    void theBestModelMeetsTheChampionBeforeMlflowHearsOfTheEnd(TestWorkflowEnvironment environment) {
+        steps.figure = request -> request.step() == 20 ? 0.9 : 0.5;
+        steps.contest = open -> open.scored(
+                new Validation(0, 0, 1, 0.8, 7, Optional.empty()),
+                new Validation(0, 0, 1, 0.6, 7, Optional.empty()),
+                List.of("a doubt"));
+        TrainingResult result = start(environment).trainModel(withChampion(request(40, 20, 0, 1)));
+        assertThat(steps.calls).endsWith("publish 1", "contest with file:/store/model-1-20", "FINISHED");
+        assertThat(result.contest()).contains(new ContestScores(0.8, 0.6, "3", 7));
+        assertThat(steps.trackedContest.flatMap(Contest::scores)).isEqualTo(result.contest());
+        assertThat(result.warnings()).containsExactly("a doubt");
+    }
+
+    @Test
+    void aChampionThatCannotBeScoredDoesNotFailTheTraining(TestWorkflowEnvironment environment) {
+        steps.contest = open -> {
+            throw ErrorType.toFailure(FlowCutException.missingModel(open.folder(), "no model.json"));
+        };
+        TrainingResult result = start(environment).trainModel(withChampion(request(20, 0, 0, 1)));
+        assertThat(result.contest()).isEmpty();
+        assertThat(steps.trackedContest.orElseThrow().obstacle()).contains("no model.json");
+    }
+
+    @Test
+    void whenTheLastValidationVideoExpiresTheLastModelIsKeptWithoutMetrics(TestWorkflowEnvironment environment) {
+        steps.segments = request -> request.step() < 40 ? 3 : 0;
+        steps.warnings = List.of("left out of the validation");
+        TrainingResult result = start(environment).trainModel(withChampion(request(60, 20, 1, 2)));
+        assertThat(result.rounds()).hasSize(1);
+        assertThat(result.bestRound().model().step()).isEqualTo(60);
+        assertThat(result.bestRound().model().validation()).isEmpty();
+        assertThat(result.warnings()).containsExactly("left out of the validation");
+        assertThat(steps.trackedContest.orElseThrow().obstacle()).contains("no validation videos");
     }
 
     @Test

@@ -100,6 +100,14 @@ public class PayloadTypesTest {
             "Validation.classes",
             // Without it, a leg finds out again what fits.
             "StepReport.reducedBatch",
+            // What a training has left out, which is only reported.
+            "StepReport.unreadableVideos",
+            "Validation.leftOut",
+            "Validation.warnings",
+            // Without a contest, the champion stays and the run says so.
+            "TrainingRequest.contest",
+            "TrainingResult.contest",
+            "TrainResult.contest",
             // Only set beside prompts.learn, which an older worker cannot read.
             "SelfTrainActivities$Stages.learning",
             // Only set for a video with prompts, whose request an older worker cannot read.

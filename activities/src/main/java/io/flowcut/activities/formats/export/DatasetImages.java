@@ -125,6 +125,9 @@ public final class DatasetImages {
         for (LabelledVideo video : dataset.videos()) {
             try {
                 source(video).ifPresent(this::labelled);
+                if (dataset.isAssembled()) {
+                    dataset.open(video).ifPresent(FrameSource::close);
+                }
             } catch (FlowCutException e) {
                 if (!FramesOrGrey.isMissing(e)) {
                     throw e;

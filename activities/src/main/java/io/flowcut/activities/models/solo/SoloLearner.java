@@ -170,6 +170,7 @@ public final class SoloLearner implements Learner {
     @Override
     public void export(Path folder, long step) {
         String input = "RGB bytes of any size";
+        boolean enlarged = inference.width() != network.width() || inference.height() != network.height();
         new ModelDescription(
                         ModelDescription.GRAPH_FORMAT,
                         inference,
@@ -180,7 +181,8 @@ public final class SoloLearner implements Learner {
                         loop.seed(),
                         classes,
                         shippedWeights(),
-                        loop.recipe())
+                        loop.recipe(),
+                        enlarged ? new ModelDescription.Size(network.width(), network.height()) : null)
                 .write(folder);
         SoloGraph.write(
                 folder.resolve(ModelDescription.GRAPH),

@@ -5,6 +5,7 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Training clips without end. A clip depends on nothing but the source, its seed and the position: epoch e is the
@@ -48,6 +49,11 @@ public interface ClipSource extends AutoCloseable {
     /** At most so many frames from all over the videos, without their labels. */
     default List<WholeFrame> unlabelledFrames(int most) {
         return List.of();
+    }
+
+    /** The videos that have been left out so far, since they are gone, have changed or are damaged. */
+    default Set<String> unreadableVideos() {
+        return Set.of();
     }
 
     @Override

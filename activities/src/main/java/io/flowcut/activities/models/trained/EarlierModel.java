@@ -11,12 +11,21 @@ import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A model that FlowCut has trained, as the start of another training.
@@ -25,6 +34,8 @@ import java.util.Map;
  * @param digest that of its weights
  */
 public record EarlierModel(String name, ModelDescription description, Map<String, Tensor> weights, String digest) {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlierModel.class);
+
     /** Whether a name is that of a trained model, and not of a backbone. */
     public static boolean exists(String name, ModelCache cache, FileSystem files) {
         return !name.isEmpty() && files.isFile(place(name, cache).resolve(ModelDescription.FILE));
@@ -56,7 +67,55 @@ public record EarlierModel(String name, ModelDescription description, Map<String
         }
     }
 
-    private static Location place(String name, ModelCache cache) {
+    /**
+     * The settings with the input size of the default model that {@code network.weights} names by its folder, if it names one.
+     *
+     * @param given the keys of the settings that the user has given, which stay as they are
+     */
+    public static TrainingConfig inheritSize(TrainingConfig config, Set<String> given, FileSystem files) {
+        NetworkConfig network = config.network();
+        if (!network.onDinov2() || !network.weights().contains("/")) {
+            return config;
+        }
+        NetworkConfig sized = describe(Location.of(network.weights()), files)
+                .flatMap(EarlierModel::chosenSize)
+                .map(size -> network.sized(
+                        given.contains("network.height") ? network.height() : size.height(),
+                        given.contains("network.width") ? network.width() : size.width()))
+                .orElse(network);
+        return Settings.with(config, Map.of("network", sized));
+    }
+
+    private static Optional<ModelDescription> describe(Location model, FileSystem files) {
+        Location file = model.resolve(ModelDescription.FILE);
+        if (!files.isFile(file)) {
+            return Optional.empty();
+        }
+        try (WorkFolder folder = new WorkFolder()) {
+            files.copy(file, Location.of(folder.path().resolve(ModelDescription.FILE)));
+            return Optional.of(ModelDescription.read(folder.path()));
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.MISSING_MODEL);
+            // The worker that trains may be newer and know it, and else refuses it by name.
+            LOG.warn(
+                    "the input size of {} is not known, since this release cannot read its {}",
+                    model,
+                    ModelDescription.FILE);
+            return Optional.empty();
+        }
+    }
+
+    /** Earlier releases recorded only the enlarged size. One that no setting allows was not chosen. */
+    private static Optional<ModelDescription.Size> chosenSize(ModelDescription model) {
+        NetworkConfig network = model.network();
+        return Optional.of(Objects.requireNonNullElse(
+                        model.chosenSize(), new ModelDescription.Size(network.width(), network.height())))
+                .filter(size -> network.onDinov2()
+                        && size.width() % TrainingConfig.STRIDE == 0
+                        && size.height() % TrainingConfig.STRIDE == 0);
+    }
+
+    static Location place(String name, ModelCache cache) {
         return name.contains("/") ? Location.of(name) : Location.of(cache.root().resolve(name));
     }
 

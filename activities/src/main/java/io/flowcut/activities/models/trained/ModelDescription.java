@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What model.json says of an exported model.
@@ -24,6 +25,7 @@ import java.util.List;
  * @param classes the names of the classes that it tells apart, in the order of its outputs; none for a Mask2Former
  * @param initialWeights where the shipped weights, or the pretrained ones of a Mask2Former, came from, and what they learned from; empty without any
  * @param recipe the {@code training.recipe} of a default model; else 0
+ * @param chosenSize the input size that the settings gave, where small objects have enlarged that of {@code network}; else null
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ModelDescription(
@@ -37,7 +39,8 @@ public record ModelDescription(
         int seed,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> classes,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String initialWeights,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int recipe) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int recipe,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size chosenSize) {
     /** Name of the description in a model folder. */
     public static final String FILE = "model.json";
 
@@ -56,6 +59,9 @@ public record ModelDescription(
     /** Of a graph whose masks are a label image. */
     public static final int SCENE_FORMAT = 5;
 
+    /** In pixels. */
+    public record Size(int width, int height) {}
+
     public ModelDescription {
         classes = classes == null ? List.of() : List.copyOf(classes);
         initialWeights = initialWeights == null ? "" : initialWeights;
@@ -70,13 +76,14 @@ public record ModelDescription(
             long step,
             int seed,
             List<String> classes) {
-        this(format, network, clipFrames, input, look, step, seed, classes, "", 0);
+        this(format, network, clipFrames, input, look, step, seed, classes, "", 0, null);
     }
 
     /** The network that gives it its patch descriptors is named as well. */
     public ModelDescription startedFrom(String weights) {
         String all = look.isEmpty() ? weights : (weights + " " + ShippedModel.OBJECTNESS.provenance()).strip();
-        return new ModelDescription(format, network, clipFrames, input, look, step, seed, classes, all, recipe);
+        return new ModelDescription(
+                format, network, clipFrames, input, look, step, seed, classes, all, recipe, chosenSize);
     }
 
     /**

@@ -3,7 +3,9 @@ package io.flowcut.activities.training.experiments;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.training.run.Curve;
+import io.flowcut.mlflow.ContestTags;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
@@ -18,6 +20,8 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.training.Contest;
+import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
@@ -36,6 +40,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 
@@ -86,8 +91,9 @@ record TrainingEvents(
         Map<String, String> tags = tags(state().first());
         String output = request.training().output();
         tags.put(OutputOutbox.OUTPUT_TAG, output);
-        String description = verdict() + "FlowCut trains a video instance segmentation model, and writes it to "
-                + Markdown.longCode(Location.of(output).toString()) + ".";
+        String description =
+                verdict() + warnings() + "FlowCut trains a video instance segmentation model, and writes it to "
+                        + Markdown.longCode(Location.of(output).toString()) + ".";
         tags.putAll(workflow.tags(description, server.environment()));
         return new RunStarted(experiment, name(), state().begunMillis(), params(), tags, parent);
     }
@@ -120,6 +126,16 @@ record TrainingEvents(
                         Markdown.duration((rounds.get(rounds.size() - 1).endedMillis() - state().begunMillis()) / 1e3),
                         Markdown.count(
                                 rounds.stream().mapToLong(RoundResult::steps).sum(), "step"));
+    }
+
+    /** A paragraph for each. */
+    private String warnings() {
+        return Stream.concat(
+                        state().finished().stream().flatMap(round -> round.warnings().stream()),
+                        request.training().contest().stream().flatMap(contest -> contest.warnings().stream()))
+                .distinct()
+                .map(warning -> "Warning: " + Markdown.longCode(warning) + "\n\n")
+                .collect(Collectors.joining());
     }
 
     private Map<String, String> tags(TrainingData data) {
@@ -158,6 +174,10 @@ record TrainingEvents(
         }
         outbox.append(key(), new MetricsLogged(metrics()));
         outbox.append(key(), new MetricsLogged(curvesOfAllRounds()));
+        request.training()
+                .contest()
+                .flatMap(Contest::scores)
+                .ifPresent(scores -> outbox.append(key(), metrics(scores)));
         List<String> atWork = new ArrayList<>();
         RoundState now = state().round();
         if (now.round() > state().finished().size()) {
@@ -252,6 +272,34 @@ record TrainingEvents(
         return points;
     }
 
+    /** Their step is the champion's version, so a training that is run again can add its contest with a later champion. */
+    private static MetricsLogged metrics(ContestScores scores) {
+        long now = System.currentTimeMillis();
+        long step = Long.parseLong(scores.championVersion());
+        return new MetricsLogged(List.of(
+                new MetricPoint("contest/AP", scores.ap(), now, step),
+                new MetricPoint("contest/championAP", scores.championAp(), now, step)));
+    }
+
+    private static ContestTags tags(Contest contest) {
+        return new ContestTags(
+                contest.version(),
+                contest.createdMillis(),
+                contest.scores().map(scores -> new ContestTags.Scores(scores.ap(), scores.championAp())),
+                contest.obstacle());
+    }
+
+    /** Versions with the same one were validated on the same segments. */
+    private String validatedOn() {
+        String all = state().first().validationDigest();
+        return best().model()
+                .validation()
+                .map(Validation::leftOut)
+                .filter(leftOut -> !leftOut.isEmpty())
+                .map(leftOut -> Sha256.of(all + leftOut))
+                .orElse(all);
+    }
+
     /** The best model as a version of the registered one of this name. */
     ModelRegistered registration(String name) {
         RoundResult best = best();
@@ -261,9 +309,9 @@ record TrainingEvents(
         Optional<Double> metric = best.model()
                 .validation()
                 .filter(metrics -> metrics.segments() > 0)
-                .map(Validation::ap50);
+                .map(Validation::ap);
         Map<String, String> tags = new HashMap<>(Map.of(
-                "flowcut.workflowId",
+                ModelRegistered.JOB,
                 workflow.id(),
                 "flowcut.datasetDigest",
                 best.data().digest(),
@@ -278,13 +326,9 @@ record TrainingEvents(
             tags.put(ModelRegistered.METRIC + "AP", Double.toString(metrics.ap()));
             metrics.score().ifPresent(score -> tags.put(ModelRegistered.METRIC + "score", Double.toString(score)));
         });
-        return new ModelRegistered(
-                name,
-                ModelRegistered.FOLDER,
-                description,
-                Curve.AP50,
-                metric,
-                state().first().validationDigest(),
-                tags);
+        request.training()
+                .contest()
+                .ifPresent(contest -> tags.putAll(tags(contest).tags()));
+        return new ModelRegistered(name, ModelRegistered.FOLDER, description, Curve.AP, metric, validatedOn(), tags);
     }
 }

@@ -156,6 +156,13 @@ public final class AssembledDataset implements AutoCloseable {
         return videos;
     }
 
+    /** Those of one side, {@code train} or {@code val}. */
+    public List<DatasetVideo> videos(String side) {
+        return videos.values().stream()
+                .filter(video -> video.split().equals(side))
+                .toList();
+    }
+
     /** @throws FlowCutException of type BadInput when there are no segments to train on */
     public DatasetSide train() {
         DatasetSide train = side("train.json");

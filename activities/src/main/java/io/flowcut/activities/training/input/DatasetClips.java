@@ -13,7 +13,6 @@ import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.vis.VisFile;
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.trained.ClipSource;
@@ -21,6 +20,7 @@ import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.WholeFrame;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.ClipCanvas.ClipPlacement;
 import io.flowcut.workflows.config.AugmentationConfig;
@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * Clips of an assembled dataset's segments or single frames, augmented: mirrored, resized and cropped, with objects of another segment
  * pasted in (G. Ghiasi et al., "Simple Copy-Paste is a Strong Data Augmentation Method for Instance Segmentation", CVPR
  * 2021) and colours changed, everything alike in all frames of a clip. Several threads make the next clips, each of which depends on its position alone.
+ * An example whose video cannot be read gives way to a random other one.
  * Not thread-safe.
  */
 public final class DatasetClips implements ClipSource {
@@ -81,6 +83,9 @@ public final class DatasetClips implements ClipSource {
     /** About the bytes of a clip for each of its pixels: the colours, and the masks of a dozen objects. */
     private static final int CLIP_BYTES = 16;
 
+    /** Examples that are drawn for one clip before the training gives up. They suffice while one in a hundred can be read. */
+    private static final int MOST_DRAWS = 10_000;
+
     private static final long ORDER = 1;
     private static final long AUGMENTATION = 2;
 
@@ -89,6 +94,7 @@ public final class DatasetClips implements ClipSource {
     private final List<String> classes;
     private final String digest;
     private final DatasetFrames frames;
+    private final UnreadableVideos unreadable;
     private final NetworkConfig inference;
     private final AugmentationConfig augmentation;
 
@@ -143,6 +149,7 @@ public final class DatasetClips implements ClipSource {
         NetworkConfig network = config.network();
         examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
+        unreadable = new UnreadableVideos(dataset, Split.TRAIN, storage.files());
         List<Example> samples =
                 network.predictsBoxes() ? dataset.load(Example.spread(examples, SIZE_SAMPLES)) : List.of();
         inference = network.predictsBoxes() ? sizedForObjects(network, samples) : network;
@@ -203,6 +210,9 @@ public final class DatasetClips implements ClipSource {
                 .mapToDouble(mask -> (double) mask.area() / mask.width() / mask.height())
                 .sorted()
                 .toArray();
+        if (shares.length == 0) {
+            return network;
+        }
         double side = Math.sqrt(shares[shares.length / 4] * network.width() * network.height());
         double zoom = Math.max(1, Math.min(LARGEST_ZOOM, LEAST_SIDE / side));
         int rows = (int) Math.round(zoom * network.height() / SoloHead.PATCH);
@@ -271,12 +281,36 @@ public final class DatasetClips implements ClipSource {
 
     @Override
     public List<WholeFrame> labelledFrames(int most) {
-        return DataWait.during(() -> new WholeFrameChoice(dataset, examples, frames).labelled(most));
+        return DataWait.during(() -> new WholeFrameChoice(dataset, examples, frames, unreadable).labelled(most));
     }
 
     @Override
     public List<WholeFrame> unlabelledFrames(int most) {
-        return DataWait.during(() -> new WholeFrameChoice(dataset, examples, frames).unlabelled(most));
+        return DataWait.during(() -> new WholeFrameChoice(dataset, examples, frames, unreadable).unlabelled(most));
+    }
+
+    @Override
+    public Set<String> unreadableVideos() {
+        return unreadable.names();
+    }
+
+    /** An example with its frames. */
+    private record Decoded(Example example, ClipCanvas.Pictures pictures) {}
+
+    /** A part of the example at an index, or else of a random one. */
+    private Decoded decoded(int index, SeededRandom random) {
+        for (int draw = 0; draw < MOST_DRAWS; draw++) {
+            int drawn = draw == 0 ? index : random.integer(size());
+            if (!unreadable.contains(examples.origin(drawn).videoId())) {
+                Example part = randomPart(examples.get(drawn), random);
+                Optional<ClipCanvas.Pictures> pictures =
+                        unreadable.tryReading(part.video(), () -> frames.pictures(part));
+                if (pictures.isPresent()) {
+                    return new Decoded(part, pictures.get());
+                }
+            }
+        }
+        throw unreadable.nothingLeft(dataset);
     }
 
     private TrainingClip make(long position) {
@@ -285,17 +319,20 @@ public final class DatasetClips implements ClipSource {
             var unused = decodeOnce.get();
         }
         SeededRandom random = new SeededRandom(seed(AUGMENTATION, position));
-        Example host = randomPart(examples.get(index(position)), random);
+        Decoded decoded = decoded(index(position), random);
+        Example host = decoded.example();
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
         ClipPlacement placement = ClipPlacement.random(random, augmentation);
-        canvas.place(frames.pictures(host), host.objects(), placement);
+        canvas.place(decoded.pictures(), host.objects(), placement);
         List<VideoEvidence.Frame> evidence = dataset.evidence(host);
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::doubtful), TrainingClip.DOUBTFUL, placement);
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::refuted), TrainingClip.REFUTED, placement);
         if (random.uniform() < augmentation.copyPaste()) {
             if (inference.predictsBoxes()) {
-                List<CrowdPaste.Donor> chosen =
-                        Stream.generate(() -> donor(random)).limit(DONORS).toList();
+                List<CrowdPaste.Donor> chosen = Stream.generate(() -> donor(random))
+                        .limit(DONORS)
+                        .flatMap(Optional::stream)
+                        .toList();
                 new CrowdPaste(chosen, random).paste(canvas, width, height);
             } else {
                 paste(canvas, random);
@@ -327,7 +364,8 @@ public final class DatasetClips implements ClipSource {
     private int decode(List<VisFile.Origin> ofVideo) {
         DatasetVideo video =
                 Objects.requireNonNull(dataset.videos().get(ofVideo.get(0).videoId()));
-        ofVideo.forEach(example -> frames.read(video, example.frames().get(0)));
+        ofVideo.forEach(example -> unreadable.tryReading(
+                video, () -> frames.read(video, example.frames().get(0))));
         return ofVideo.size();
     }
 
@@ -359,16 +397,23 @@ public final class DatasetClips implements ClipSource {
         return segment.part(random.integer(length - clipFrames + 1), clipFrames);
     }
 
-    private CrowdPaste.Donor donor(SeededRandom random) {
+    private Optional<CrowdPaste.Donor> donor(SeededRandom random) {
         List<Example> pool = Example.spread(examples, DONOR_POOL);
         Example donor = donors.get(random.integer(pool.size()), pool::get);
-        RgbImage image = frames.read(donor.video(), donor.frames().get(0));
-        return new CrowdPaste.Donor(image, donor.objects(), (double) width / image.width() * image.height() / height);
+        return unreadable
+                .tryReading(
+                        donor.video(),
+                        () -> frames.read(donor.video(), donor.frames().get(0)))
+                .map(image -> new CrowdPaste.Donor(
+                        image, donor.objects(), (double) width / image.width() * image.height() / height));
     }
 
     private void paste(ClipCanvas canvas, SeededRandom random) {
-        Example donor = randomPart(examples.get(random.integer(size())), random);
-        List<Segment.SegmentObject> all = donor.objects();
+        Decoded donor = decoded(random.integer(size()), random);
+        List<Segment.SegmentObject> all = donor.example().objects();
+        if (all.isEmpty()) {
+            return;
+        }
         int sure = random.integer(all.size());
         List<Segment.SegmentObject> chosen = new ArrayList<>();
         for (int k = 0; k < all.size(); k++) {
@@ -376,7 +421,7 @@ public final class DatasetClips implements ClipSource {
                 chosen.add(all.get(k));
             }
         }
-        canvas.paste(frames.pictures(donor), chosen, ClipPlacement.random(random, augmentation));
+        canvas.paste(donor.pictures(), chosen, ClipPlacement.random(random, augmentation));
     }
 
     @Override

@@ -11,9 +11,11 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.WorkingFrames;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Chooses the few whole frames of a dataset that the model of a scene learns from. */
-record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, DatasetFrames frames) {
+record WholeFrameChoice(
+        AssembledDataset dataset, List<Example> examples, DatasetFrames frames, UnreadableVideos unreadable) {
     /** So many examples are looked at, of a dataset that has more. */
     private static final int CANDIDATES = 2048;
 
@@ -31,7 +34,7 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
 
     /**
      * The most instructive first: complete frames, and those with classes, videos and moments of which few are chosen yet. Every fourth one is chosen for
-     * its negatives.
+     * its negatives, or is a background image.
      */
     List<WholeFrame> labelled(int most) {
         List<Example> open = new ArrayList<>(dataset.load(Example.spread(examples, CANDIDATES)));
@@ -39,18 +42,37 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
         videos().forEach(video -> video.negatives().forEach(mask -> withNegatives.add(empty(video, mask.frame()))));
         open.forEach(one -> withNegatives.remove(empty(one.video(), one.frames().get(0))));
         List<Example> negatives = new ArrayList<>(withNegatives);
+        open.stream().filter(one -> one.objects().isEmpty()).forEach(negatives::add);
+        open.removeIf(one ->
+                one.objects().isEmpty() || unreadable.contains(one.video().name()));
         List<Example> chosen = new ArrayList<>();
         Multiset<String> classes = HashMultiset.create();
+        Set<String> tried = new HashSet<>();
         while (chosen.size() < most && !(open.isEmpty() && negatives.isEmpty())) {
             List<Example> from = open.isEmpty() || (chosen.size() % 4 == 1 && !negatives.isEmpty()) ? negatives : open;
             double[] worths = from.stream()
                     .mapToDouble(example -> worth(example, chosen, classes))
                     .toArray();
             Example best = from.remove(Doubles.indexOf(worths, Doubles.max(worths)));
-            chosen.add(best);
-            best.objects().forEach(object -> classes.add(object.className()));
+            if (isReadable(best, tried)) {
+                chosen.add(best);
+                best.objects().forEach(object -> classes.add(object.className()));
+            }
+        }
+        if (classes.isEmpty()) {
+            throw unreadable.nothingLeft(dataset);
         }
         return chosen.stream().map(this::whole).toList();
+    }
+
+    /** The learner decodes only as many frames as it has room for, so here one frame stands for its video. */
+    private boolean isReadable(Example example, Set<String> tried) {
+        DatasetVideo video = example.video();
+        if (tried.add(video.name())) {
+            var unused = unreadable.tryReading(
+                    video, () -> frames.whole(video, example.frames().get(0)));
+        }
+        return !unreadable.contains(video.name());
     }
 
     private static double worth(Example example, List<Example> chosen, Multiset<String> classes) {
@@ -78,11 +100,15 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
         }
         spread.removeIf(
                 one -> dataset.evidence(one.video()).holdsBack(one.frames().get(0)));
-        return spread.stream().map(this::whole).toList();
+        Set<String> tried = new HashSet<>();
+        return spread.stream()
+                .filter(one -> isReadable(one, tried))
+                .map(this::whole)
+                .toList();
     }
 
     private Stream<DatasetVideo> videos() {
-        return dataset.videos().values().stream().filter(video -> !video.split().equals("val"));
+        return dataset.videos(Split.TRAIN).stream().filter(video -> !unreadable.contains(video.name()));
     }
 
     private static Example empty(DatasetVideo video, int frame) {
@@ -102,7 +128,7 @@ record WholeFrameChoice(AssembledDataset dataset, List<Example> examples, Datase
                 video.negatives().stream().filter(mask -> mask.frame() == frame).map(TrackMask::mask);
         List<Rle> negatives =
                 Stream.concat(deleted, evidence.refuted().stream()).toList();
-        boolean complete = !objects.isEmpty() && (example.complete() || evidence.exhaustive());
+        boolean complete = example.complete() || (!objects.isEmpty() && evidence.exhaustive());
         Optional<Rle> ignored = Optional.ofNullable(video.ignored());
         Supplier<RgbImage> image = () -> frames.whole(video, frame);
         return new WholeFrame(

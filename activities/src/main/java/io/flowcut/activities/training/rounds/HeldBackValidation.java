@@ -11,10 +11,12 @@ import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.Example;
+import io.flowcut.activities.training.input.UnreadableVideos;
 import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -22,6 +24,7 @@ import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,7 +38,9 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
 
     /** Step, time and samples are left to the caller. The average precision is that against the confirmed tracks. */
     public Validation process(List<String> classes, ValidationSamples samples, StepProgress progress) {
+        UnreadableVideos unreadable = new UnreadableVideos(dataset, Split.TRAIN, storage.files());
         List<Place> all = dataset.videos().values().stream()
+                .filter(video -> !unreadable.contains(video.name()))
                 .flatMap(video -> IntStream.range(
                                 0, dataset.evidence(video).heldBack().size())
                         .mapToObj(i -> new Place(video, i)))
@@ -51,8 +56,13 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                     range.first(),
                     range.end(),
                     (range.size() - 1.0) / (window.frames().size() - 1));
-            VideoResult result =
-                    new RangePredictor(predictor, storage).process(place.video(), List.of(frames), progress);
+            Optional<VideoResult> labelled = unreadable.tryReading(
+                    place.video(),
+                    () -> new RangePredictor(predictor, storage).process(place.video(), List.of(frames), progress));
+            if (labelled.isEmpty()) {
+                continue;
+            }
+            VideoResult result = labelled.get();
             try (MaskSpill spill = MaskSpill.beside(storage.artifacts(), progress)) {
                 List<Track> predicted = VideoTracks.read(storage.artifacts(), result, spill).tracks().stream()
                         .filter(track -> new Coverage(frames, place.video().ignored()).meets(track.masks()))
@@ -70,7 +80,7 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                 samples.offer(i, count, firstFrame(place.video(), window), found);
             }
         }
-        return clips.result(0).scored(scores.getAverage());
+        return scores.getCount() == 0 ? clips.result(0) : clips.result(0).scored(scores.getAverage());
     }
 
     /** What tracks have in some frames, which are counted from the first one of their window. */

@@ -13,12 +13,14 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.track.SegmentBuilder;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetSide;
 import io.flowcut.activities.training.input.Example;
+import io.flowcut.activities.training.input.UnreadableVideos;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -57,21 +59,25 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             int unsure,
             VideoEvidence.Counts masks) {}
 
-    /** Selects from every training video, in the order of the dataset. */
+    /** Selects from every training video that can be read, in the order of the dataset. */
     List<Selection> select(AssembledDataset dataset, StepProgress progress) {
         Map<String, List<LabelledFrames>> ranges = ranges(dataset);
         DatasetSide train = dataset.train();
         Map<String, List<Integer>> byVideo = IntStream.range(0, train.size())
                 .boxed()
                 .collect(Collectors.groupingBy(index -> train.origin(index).videoId()));
+        UnreadableVideos unreadable = new UnreadableVideos(dataset, Split.TRAIN, storage.files());
         List<Selection> selections = new ArrayList<>();
-        for (DatasetVideo video : dataset.videos().values()) {
+        for (DatasetVideo video : dataset.videos(Split.TRAIN)) {
             List<Integer> segments = byVideo.getOrDefault(video.name(), List.of());
             List<LabelledFrames> labelled =
                     Objects.requireNonNullElseGet(ranges.get(video.digest()), () -> span(train, segments));
-            if (video.split().equals("train") && !labelled.isEmpty()) {
-                selections.add(select(
-                        video, dataset.evidence(video), ComputedList.of(segments, train::get), labelled, progress));
+            if (!labelled.isEmpty()) {
+                List<Example> present = ComputedList.of(segments, train::get);
+                VideoEvidence evidence = dataset.evidence(video);
+                unreadable
+                        .tryReading(video, () -> select(video, evidence, present, labelled, progress))
+                        .ifPresent(selections::add);
                 progress.finished(0);
             }
         }

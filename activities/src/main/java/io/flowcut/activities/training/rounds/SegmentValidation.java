@@ -15,7 +15,6 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.TrackBuilder;
 import io.flowcut.activities.track.TrackingRules;
-import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.DatasetFrames;
 import io.flowcut.activities.training.input.Example;
@@ -25,13 +24,14 @@ import io.flowcut.workflows.training.Validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * Compares a model with the labels of a dataset's validation segments by YouTube-VIS AP, with each segment as a video. Of
  * many segments it takes some, evenly spread.
  */
-public record SegmentValidation(AssembledDataset dataset, Storage storage, int most) {
+public record SegmentValidation(ValidationVideos videos, Storage storage, int most) {
     /** Limit to the frames that are kept in memory. */
     private static final long KEPT_BYTES = 64 << 20;
 
@@ -41,7 +41,7 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
     private static final MatchingConfig ALL_TRACKS = new MatchingConfig(1, MatchingConfig.DEFAULT.minIou(), 0, 1, 0, 0);
 
     /**
-     * Scores a model. Step, time and samples are left to the caller.
+     * Scores a model; the result has no metrics where no segment with an object is left. Step, time and samples are left to the caller.
      *
      * @param minScore score of an object that counts as found
      * @param samples is offered every segment that is looked at
@@ -49,28 +49,42 @@ public record SegmentValidation(AssembledDataset dataset, Storage storage, int m
      * @throws FlowCutException of type BadInput when the dataset has nothing to validate on
      */
     public Validation process(InstanceModel model, double minScore, ValidationSamples samples, Runnable alive) {
-        List<Example> segments = Example.spread(dataset.val(), most);
+        List<Example> segments = Example.spread(videos.segments(), most);
         int count = segments.size();
+        int scored = 0;
+        boolean hasObjects = false;
         ValidationScores clips = new ValidationScores(model.summary().classes());
         try (DatasetFrames frames =
                 new DatasetFrames(storage, model.objectness(), model.width(), model.height(), KEPT_BYTES)) {
             for (int i = 0; i < count; i++) {
                 Example segment = segments.get(i);
                 DatasetVideo video = segment.video();
-                List<Track> tracks = tracks(model, frames.clip(segment), video.width(), video.height(), minScore);
+                Optional<ClipFrames> clip = videos.unreadable().tryReading(video, () -> frames.clip(segment));
+                if (clip.isEmpty()) {
+                    continue;
+                }
+                List<Track> tracks = tracks(model, clip.get(), video.width(), video.height(), minScore);
                 Rle ignored = video.ignored();
                 if (ignored != null) {
                     // Where nobody looked, a prediction is neither right nor wrong.
                     tracks.removeIf(track ->
                             track.masks().stream().allMatch(mask -> mask.mask().liesMostlyIn(ignored)));
                 }
-                samples.offer(i, count, segment, tracks);
+                // It reads the video itself, where the clip may have come from the scratch folder.
+                int number = i;
+                var unused = videos.unreadable().tryReading(video, () -> {
+                    samples.offer(number, count, segment, tracks);
+                    return number;
+                });
                 List<Track> truth = ComputedList.of(segment.objects(), object -> object.asTrack(1));
                 clips.add(segment.frames().size(), List.copyOf(truth), tracks);
+                scored++;
+                hasObjects |= !truth.isEmpty();
                 alive.run();
             }
         }
-        return clips.result(count);
+        // On background alone, every model has an AP of 0.
+        return clips.result(hasObjects ? scored : 0);
     }
 
     /** The tracks of one clip, from its frame 0: by the identities that the model gives, or else by overlap. */

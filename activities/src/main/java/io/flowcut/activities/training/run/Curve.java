@@ -30,10 +30,10 @@ public final class Curve {
     /** Name of the score on the confirmed tracks that a dataset holds back. */
     public static final String SCORE = "val/score";
 
-    /** Name of the metric that models are compared by without that score. */
+    /** Name of the average precision at an IoU of 0.5. */
     public static final String AP50 = "val/AP50";
 
-    /** Name of the average precision over all thresholds. */
+    /** Name of the average precision over all thresholds, which models are compared by without that score. */
     public static final String AP = "val/AP";
 
     /** Name of the time that the legs of the round have taken so far, without validations. */
@@ -94,7 +94,7 @@ public final class Curve {
             kept.curve().forEach(part -> read(store, part, points));
             validated = kept.validated();
         }
-        if (last.isPresent() && last.get().step() > validated) {
+        if (last.isPresent() && last.get().hasMetrics() && last.get().step() > validated) {
             points.add(Point.of(last.get()));
         }
         return points;

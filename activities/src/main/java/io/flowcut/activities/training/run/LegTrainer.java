@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,13 +123,19 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                         DataWait.during(() -> backend.clips(request.data().uri(), fitted));
                 TrainingSession session = backend.session(fitted, clips)) {
             Leg leg = new Leg(
-                    request, fitted.loop().batch(), checkpoints, session, clock, further.orElse(request.from()));
+                    request, fitted.loop().batch(), checkpoints, clips, session, clock, further.orElse(request.from()));
             Optional<String> trouble = leg.train(progress, System.nanoTime() - start);
             boolean arrived = trouble.isEmpty() && leg.state.step() == request.until();
-            Optional<ArtifactRef> model =
-                    arrived ? Optional.of(new StoredFolder(store).put(session::exportModel)) : Optional.empty();
+            Optional<ArtifactRef> model = arrived ? Optional.of(export(session, request)) : Optional.empty();
             return new LegResult(leg.state, model, trouble);
         }
+    }
+
+    private ArtifactRef export(TrainingSession session, LegRequest request) {
+        return new StoredFolder(store).put(folder -> {
+            session.exportModel(folder);
+            backend.recordVideos(folder, request.data().uri(), request.config().network());
+        });
     }
 
     /** A leg at work, and what it has brought since the last checkpoint. */
@@ -140,6 +147,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         private final int batch;
         private final TrainingLoopConfig loop;
         private final Checkpoints checkpoints;
+        private final ClipSource clips;
         private final TrainingSession session;
         private final WallClock clock;
         private final List<Curve.Point> points = new ArrayList<>();
@@ -154,6 +162,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 LegRequest request,
                 int batch,
                 Checkpoints checkpoints,
+                ClipSource clips,
                 TrainingSession session,
                 WallClock clock,
                 RoundState from) {
@@ -161,6 +170,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             this.batch = batch;
             loop = request.config().loop();
             this.checkpoints = checkpoints;
+            this.clips = clips;
             this.session = session;
             this.clock = clock;
             state = from;
@@ -168,10 +178,12 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             from.checkpoint().ifPresent(this::restore);
             session.learningRateScale(from.rateScale());
             // Metrics that came between two legs.
-            from.last().filter(last -> last.step() > validated).ifPresent(last -> {
-                validated = last.step();
-                points.add(Curve.Point.of(last));
-            });
+            from.last()
+                    .filter(last -> last.hasMetrics() && last.step() > validated)
+                    .ifPresent(last -> {
+                        validated = last.step();
+                        points.add(Curve.Point.of(last));
+                    });
         }
 
         private void restore(ArtifactRef ref) {
@@ -233,7 +245,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                     step.learningRate(),
                     step.gradientNorm(),
                     seconds,
-                    batch < loop.batch() ? batch : 0));
+                    batch < loop.batch() ? batch : 0,
+                    unreadableVideos()));
             if (step.step() % loop.logSteps() == 0 || step.step() == 1) {
                 Map<String, Double> values = new HashMap<>(clock.values());
                 values.put(Curve.LOSS, step.loss());
@@ -246,6 +259,15 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 }
                 points.add(new Curve.Point(step.step(), System.currentTimeMillis(), values));
             }
+        }
+
+        /** Those of earlier legs too, since a changed video is noticed only when it is read. */
+        private List<String> unreadableVideos() {
+            List<String> earlier = report.map(StepReport::unreadableVideos).orElse(List.of());
+            return Stream.concat(earlier.stream(), clips.unreadableVideos().stream())
+                    .distinct()
+                    .limit(StepReport.MOST_NAMED)
+                    .toList();
         }
 
         /** Keeps a checkpoint of the present step, unless there is one. */

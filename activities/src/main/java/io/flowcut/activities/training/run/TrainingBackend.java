@@ -5,6 +5,7 @@ import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
@@ -30,6 +31,9 @@ public interface TrainingBackend {
      */
     TrainingSession session(TrainingConfig config, ClipSource clips);
 
+    /** Notes in the folder of a model which videos it has learned from: those of a dataset, and those of the model that it started from. */
+    void recordVideos(Path model, String dataset, NetworkConfig network);
+
     /**
      * Metrics of a model on the validation side of a dataset. The step and the time are filled in by the caller.
      *
@@ -37,6 +41,9 @@ public interface TrainingBackend {
      * @param alive to be called often; throws when the work shall stop
      */
     Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive);
+
+    /** The contest with the scores of a model and of the champion, or with what prevents them. */
+    Contest compare(Path model, Contest contest, String dataset, TrainingConfig config, Runnable alive);
 
     /**
      * Writes the dataset of the next round: the same videos and validation side, and as labels the predictions of a model

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
@@ -13,7 +12,6 @@ import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
@@ -354,29 +352,6 @@ class DatasetClipsTest {
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("training.clipFrames: 3 is not allowed; allowed: 1 to 2");
 
-        Pictures.write(boxes.frame(0, 1), folder.resolve("video1/00000.png"));
-        // Frames that are still in the scratch folder are those that were labelled.
-        try (Storage elsewhere = new Storage(new StorageOptions(
-                        folder.resolve("store").toString(),
-                        "",
-                        "",
-                        false,
-                        "",
-                        0,
-                        folder.resolve("scratch"),
-                        1 << 28,
-                        Set.of()));
-                DatasetClips clips = DatasetClips.open(
-                        boxes.uri(), Configs.training(Map.of(), Map.of(), NONE), elsewhere, Runtimes.OBJECTNESS)) {
-            assertThatThrownBy(() -> {
-                        for (int p = 0; p < SEGMENTS; p++) {
-                            clips.clip(p);
-                        }
-                    })
-                    .isInstanceOf(FlowCutException.class)
-                    .hasMessageContaining("video1")
-                    .hasMessageContaining("changed");
-        }
         Path dataset = folder.resolve("dataset");
         Files.writeString(dataset.resolve("videos.jsonl"), "{\"video_id\":\"a\"}\n");
         assertRefused(boxes.uri(), ErrorType.BAD_INPUT, "videos.jsonl:1: not a video of a dataset");

@@ -33,6 +33,7 @@ public final class RedBoxes {
     private final int frames;
     private final double speed;
     private boolean encoded;
+    private int validating = 1;
     private List<String> classes = List.of(ClassNames.NONE, ClassNames.NONE);
 
     /**
@@ -63,6 +64,12 @@ public final class RedBoxes {
     /** Writes each video as an MP4 file, whose colours are no longer pure, and not as a folder of images. */
     public RedBoxes encoded() {
         encoded = true;
+        return this;
+    }
+
+    /** Keeps so many of the last videos for validation. */
+    public RedBoxes validating(int videos) {
+        validating = videos;
         return this;
     }
 
@@ -141,8 +148,8 @@ public final class RedBoxes {
         return name;
     }
 
-    private static boolean isVal(int video, int videos) {
-        return videos > 1 && video == videos - 1;
+    private boolean isVal(int video, int videos) {
+        return videos > 1 && video >= videos - validating;
     }
 
     private void writeSide(Path file, int videos, boolean val) throws IOException {

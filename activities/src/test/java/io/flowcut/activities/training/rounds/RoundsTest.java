@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.models.mask2former.ColourModel;
@@ -14,6 +15,7 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.models.trained.TrainedModels;
+import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
@@ -30,6 +32,7 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.video.FrameRange;
 import java.awt.image.BufferedImage;
@@ -41,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,7 +172,7 @@ class RoundsTest {
     @Test
     void aModelThatFindsWhatIsLabelledScoresHighAndABlindOneNothing() {
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
-            SegmentValidation validation = new SegmentValidation(dataset, storage, 4);
+            SegmentValidation validation = new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4);
             int[] alive = new int[1];
             ValidationSamples samples = samples();
             Validation figures = validation.process(open(), LEAST, samples, () -> alive[0]++);
@@ -181,18 +185,110 @@ class RoundsTest {
         }
     }
 
+    private static TrainingVideos learnedFrom(AssembledDataset dataset, String video) {
+        return TrainingVideos.NONE.plus(List.of(dataset.videos().get(video).digest()));
+    }
+
+    /** The dataset with its first video for training, and two for validation. */
+    private AssembledDataset withTwoValidationVideos() throws IOException {
+        boxes = RedBoxes.local(folder.resolve("two"), storage, FRAMES, 2)
+                .validating(2)
+                .write(3);
+        return AssembledDataset.open(boxes.uri(), storage);
+    }
+
+    private Validation validate(AssembledDataset dataset, TrainingVideos parent) {
+        return new ModelValidation(dataset, storage, parent, () -> {})
+                .validate(
+                        open(),
+                        Predictors.of(
+                                runtime,
+                                architectures,
+                                storage,
+                                new PredictionConfig(folder.resolve("model").toString(), 1, LEAST)));
+    }
+
+    @Test
+    void aModelIsNotValidatedOnVideosThatItsParentLearnedFromOrThatAreGone() throws IOException {
+        AssembledDataset dataset = withTwoValidationVideos();
+        Validation all = validate(dataset, learnedFrom(dataset, "video0"));
+        assertThat(all.segments()).isEqualTo(2 * (FRAMES - 1));
+        assertThat(all.warnings()).isEmpty();
+
+        Validation unseen = validate(dataset, learnedFrom(dataset, "video1"));
+        assertThat(unseen.segments()).isEqualTo(FRAMES - 1);
+        assertThat(unseen.leftOut()).isNotEqualTo(all.leftOut());
+        assertThat(unseen.warnings()).singleElement().asString().endsWith("has learned from them: video1");
+
+        // The copy above it would be taken for the video that was moved.
+        Stream.of("two/video2", "video2")
+                .forEach(video -> storage.files().deleteAll(Location.of(folder.resolve(video))));
+        Validation none = validate(dataset, learnedFrom(dataset, "video1"));
+        assertThat(none.hasMetrics()).isFalse();
+        assertThat(String.join("\n", none.warnings())).contains("cannot be read: video2", "the model is not validated");
+    }
+
+    @Test
+    void aModelWithoutARecordOfItsVideosMakesTheMetricsOfAllItsDescendantsDoubtful() throws IOException {
+        ModelCache cache = new ModelCache(Path.of("none"));
+        Path child = Files.createDirectories(folder.resolve("child"));
+        Files.writeString(child.resolve("model.json"), "{}");
+        TrainingVideos.of(folder.resolve("model").toString(), cache, storage.files())
+                .plus(List.of("a"))
+                .write(child);
+
+        TrainingVideos read = TrainingVideos.of(child.toString(), cache, storage.files());
+
+        assertThat(read.sha256()).containsExactly("a");
+        assertThat(validate(AssembledDataset.open(boxes.uri(), storage), read).warnings())
+                .singleElement()
+                .asString()
+                .contains("may be too high");
+    }
+
+    @Test
+    void aContestLeavesOutWhatTheChampionLearnedFrom() throws IOException {
+        AssembledDataset dataset = withTwoValidationVideos();
+        Path other = Files.createDirectories(folder.resolve("champion"));
+        Files.writeString(other.resolve("model.json"), "{}");
+        Files.writeString(other.resolve("model.safetensors"), "other weights");
+        TrainedModels models = new TrainedModels(runtime, architectures, Runtimes.OBJECTNESS, storage.files());
+        TrainedModels.Found challenger = models.find(folder.resolve("model").toString());
+        TrainedModels.Found champion = models.find(other.toString());
+        Contest open = Contest.against("4", 1, other.toString());
+        TrainingVideos ofChampion = learnedFrom(dataset, "video2");
+
+        Contest held = new ModelValidation(dataset, storage, TrainingVideos.NONE, () -> {})
+                .compare(challenger, champion, ofChampion, open);
+        assertThat(held.scores().orElseThrow().segments()).isEqualTo(FRAMES - 1);
+        assertThat(held.warnings()).singleElement().asString().endsWith("the champion has learned from them: video2");
+
+        ModelValidation ofAChild = new ModelValidation(dataset, storage, learnedFrom(dataset, "video1"), () -> {});
+        assertThat(ofAChild.compare(challenger, champion, ofChampion, open).obstacle())
+                .contains("no validation video is left");
+        assertThat(ofAChild.compare(challenger, challenger, ofChampion, open).obstacle())
+                .contains("the same model");
+
+        InstanceModel.Summary named = new InstanceModel.Summary("other", true, List.of("cat"), true, false);
+        assertThat(ofAChild.compare(challenger, new TrainedModels.Found(named, champion.leases()), ofChampion, open)
+                        .obstacle())
+                .endsWith("lacks classes of the champion: cat");
+    }
+
     /** Each of the four segments beside what the model sees in it: red boxes in the colours of their tracks. */
     @Test
     void samplesShowLabelsAndPredictionsSideBySide() throws IOException {
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
             ValidationSamples samples = samples();
-            new SegmentValidation(dataset, storage, 4).process(open(), LEAST, samples, () -> {});
+            new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4)
+                    .process(open(), LEAST, samples, () -> {});
             Files.write(folder.resolve("samples.png"), samples.png());
             BufferedImage sheet = ImageIO.read(new ByteArrayInputStream(samples.png()));
             assertThat(sheet.getWidth()).isEqualTo(4 * 328 + 8);
             assertThat(sheet.getHeight()).isEqualTo(2 * 210 + 8);
             ValidationSamples unsure = new ValidationSamples(new LabelledVideos(storage), 1.01);
-            new SegmentValidation(dataset, storage, 4).process(open(), LEAST, unsure, () -> {});
+            new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4)
+                    .process(open(), LEAST, unsure, () -> {});
             BufferedImage bare = ImageIO.read(new ByteArrayInputStream(unsure.png()));
             // The model finds what is labelled, and so as much is coloured on both sides, but for the borders.
             long labelled = coloured(sheet, 8, bare);
@@ -292,7 +388,7 @@ class RoundsTest {
         RedBoxes single =
                 RedBoxes.local(folder.resolve("single"), storage, FRAMES, 2).write(1);
         try (AssembledDataset dataset = AssembledDataset.open(single.uri(), storage)) {
-            SegmentValidation validation = new SegmentValidation(dataset, storage, 4);
+            SegmentValidation validation = new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4);
             assertThatThrownBy(() -> validation.process(open(), LEAST, samples(), () -> {}))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageContaining("no video is kept for validation");

@@ -39,6 +39,7 @@ import io.flowcut.activities.training.rounds.LabelSelector;
 import io.flowcut.activities.training.rounds.NextLabels;
 import io.flowcut.activities.training.rounds.SegmentValidation;
 import io.flowcut.activities.training.rounds.ValidationSamples;
+import io.flowcut.activities.training.rounds.ValidationVideos;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.RoundsConfig;
@@ -131,7 +132,7 @@ class SoloTrainingTest {
                         .hasSize(FRAMES)
                         .allMatch(mask -> mask.mask().iou(Rle.encode(boxes.box(box, mask.frame()))) > 0.8);
             }
-            assertThat(new SegmentValidation(dataset, storage, 3)
+            assertThat(new SegmentValidation(new ValidationVideos(dataset, storage), storage, 3)
                             .process(model, 0.05, new ValidationSamples(videos, 0.3), () -> {})
                             .ap50())
                     .isEqualTo(1);
