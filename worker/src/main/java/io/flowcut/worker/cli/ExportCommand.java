@@ -225,7 +225,7 @@ final class ExportCommand extends BaseCommand {
                 return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
             }
         });
-        if ((run.isPresent() || dataset.isAssembled()) && format.hasImages(target)) {
+        if (run.isPresent() && format.hasImages(target)) {
             export.images().with(images -> leaveOut(images.missing(), dataset));
         }
         write(export);
@@ -258,6 +258,7 @@ final class ExportCommand extends BaseCommand {
             AssembledLabels labels = new AssembledLabels(folder.toString(), side, storage);
             DatasetPart dataset = new DatasetPart(labels, Map.of());
             narrow(dataset, folder, /* waiting= */ 0);
+            leaveOut(new DatasetImages(dataset, folder, storage).missing(), dataset);
             write(new Export(
                     dataset,
                     files,
