@@ -98,7 +98,12 @@ record Publication(StagedLabels labels, Storage storage, FlowCutConfig config) {
                     // It was killed before it had changed anything, or other labels have come since.
                     storage.files().delete(journal);
                 } else {
-                    new Publication(labels, storage, config).process(folder, progress);
+                    // Nobody has seen which labels it removes, and the next job replaces its run.json.
+                    new Publication(labels, storage, config)
+                            .process(folder, progress)
+                            .summary()
+                            .otherWarnings()
+                            .forEach(warning -> LOG.warn("{}: of a killed job: {}", root, warning));
                 }
             });
         } catch (FolderInUse e) {

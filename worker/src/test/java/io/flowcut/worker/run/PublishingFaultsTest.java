@@ -89,11 +89,15 @@ class PublishingFaultsTest {
     private static final FlowCutConfig CONFIG = FlowCutConfig.DEFAULT;
     private static final Pattern TIMES = Pattern.compile("\"(seconds|framesPerSecond|startedAt)\" ?: ?[^,}]+");
 
+    /** A job that is repeated as a whole has no videos left to remove, and so does not name them again. */
+    private static final String REMOVAL = "\"removed the labels of [^\"]*\",? ?";
+
     /** Most files are the same after each of hundreds of attempts. */
     private static final LoadingCache<ByteBuffer, String> DIGESTS = Caffeine.newBuilder()
             .maximumSize(100)
             .build(content -> Sha256.of(TIMES.matcher(new String(content.array(), StandardCharsets.ISO_8859_1))
-                    .replaceAll("")));
+                    .replaceAll("")
+                    .replaceAll(REMOVAL, "")));
 
     enum Publisher {
         LABEL(OutputNames.SUMMARY),
