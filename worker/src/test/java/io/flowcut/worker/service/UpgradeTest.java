@@ -181,6 +181,22 @@ class UpgradeTest {
         }
     }
 
+    @Test
+    void aWorkerOfTheLastReleaseFinishesAJobWhoseStepACommandHasHandedBack() throws Exception {
+        try (Cluster cluster = new Cluster(server, folder)) {
+            Path videos = Cluster.videos(folder, 1, 4);
+            String job = cluster.submit(videos);
+            Cluster.Run bystander = cluster.run("label", videos.toString(), "--out=" + folder.resolve("other"));
+            assertThat(bystander.exitCode()).as(bystander.err()).isZero();
+            assertThat(client.streamHistory(job)).anyMatch(HistoryEvent::hasActivityTaskFailedEventAttributes);
+
+            cluster.beginReleasedWorker(Release.LAST);
+
+            assertThat(cluster.await(job, status -> !status.open()).state()).isEqualTo("done");
+            assertThat(cluster.out().resolve("masks/video-0").toFile().list()).hasSize(4);
+        }
+    }
+
     private boolean wasMatchedByToday(String video) {
         return client.streamHistory(video)
                 .map(HistoryEvent::getActivityTaskScheduledEventAttributes)
