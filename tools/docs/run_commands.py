@@ -40,7 +40,7 @@ PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md",
          *sorted((ROOT / "docs").glob("*.md"), key=lambda page: (not page.name.startswith("cluster"), page.name)),
          ROOT / "helm/flowcut/README.md", ROOT / "tools/README.md"]
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|(?P<continues>run in the same shell)|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
-COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo |mkdir |kill |yolo )")
+COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo |mkdir |mv |kill |yolo )")
 SECONDS = 600
 # The pages that use what another one than README.md leaves: SAM, labels in S3, and a model.
 BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/detectors.md", "docs/services.md": "docs/cluster.md",
