@@ -41,6 +41,10 @@ public final class NetworkFlow implements FlowEstimator {
     private static final long BYTES_PER_PIXEL = 600;
     /** Side of a cell of the correlation volume in pixels. */
     private static final int CELL = 8;
+    /** RAFT pads a side to at least so many cells, for the halvings of its volume. */
+    private static final int FEWEST_CELLS = 16;
+    /** The most images that cuDNN samples in one call. RAFT gives it an image for each cell of each pair. */
+    private static final int CUDNN_IMAGES = 65_535;
 
     private final FlowConfig config;
     private final Model<Graph> model;
@@ -127,9 +131,25 @@ public final class NetworkFlow implements FlowEstimator {
             long cells = pixels / (CELL * CELL);
             // The volume and its three halvings, each a quarter of the one before.
             long volume = cells * cells * Float.BYTES * 4 / 3;
-            batch = model.batch("pairs", BYTES_PER_PIXEL * pixels + volume, 1, LARGEST_BATCH);
+            int most = largestBatch(field, model.card().input().multiple());
+            batch = model.batch("pairs", BYTES_PER_PIXEL * pixels + volume, 1, most);
         }
         return batch;
+    }
+
+    /**
+     * The most pairs that a GPU takes at a time, whatever its memory.
+     *
+     * @param multiple the sides of the images are padded to multiples of this
+     */
+    static int largestBatch(FrameSize field, int multiple) {
+        long cells = (long) paddedCells(field.width(), multiple) * paddedCells(field.height(), multiple);
+        return BatchSize.fitting(CUDNN_IMAGES, cells, LARGEST_BATCH);
+    }
+
+    private static int paddedCells(int side, int multiple) {
+        int padded = (side + multiple - 1) / multiple * multiple;
+        return Math.max(FEWEST_CELLS, (padded + CELL - 1) / CELL);
     }
 
     @Override

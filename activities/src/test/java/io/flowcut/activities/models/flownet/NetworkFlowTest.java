@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.ImagePair;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.Tensor;
@@ -103,6 +104,27 @@ class NetworkFlowTest {
                 assertThat(value).isFinite();
             }
         }
+    }
+
+    /** The cells of a pair are those of its padded images. Without the padding, one more pair would seem to fit in the last three cases. */
+    @ParameterizedTest
+    @CsvSource({
+        "854, 480, 8, 6420",
+        "1920, 1080, 8, 32400",
+        "513, 505, 8, 4160",
+        "2048, 64, 8, 4096",
+        "854, 480, 64, 7168"
+    })
+    void aBatchHasAsManyPairsAsCudnnCanSample(int width, int height, int multiple, int cells) {
+        int pairs = NetworkFlow.largestBatch(new FrameSize(width, height), multiple);
+
+        assertThat(pairs * cells).isBetween(65_536 - cells, 65_535);
+    }
+
+    @Test
+    void aBatchHasFromOneToSixteenPairs() {
+        assertThat(NetworkFlow.largestBatch(new FrameSize(432, 243), 8)).isEqualTo(16);
+        assertThat(NetworkFlow.largestBatch(new FrameSize(3840, 2160), 8)).isEqualTo(1);
     }
 
     @Test
