@@ -82,10 +82,17 @@ public final class Benchmark {
     private final RgbImage frame = texture.part(0, 0, WIDTH, HEIGHT, false);
 
     /**
+     * @param masks those of the instance network; none for other networks
      * @param bytes by how much the memory in use rose at most: that of the GPU, or on the CPU that of the process
      * @param busy the share of the time in which the GPU worked; NaN where that is not known
      */
-    public record Result(ComputeDevice device, float[] output, double framesPerSecond, long bytes, double busy) {
+    public record Result(
+            ComputeDevice device,
+            float[] output,
+            InstanceMasks masks,
+            double framesPerSecond,
+            long bytes,
+            double busy) {
         /** 1 less the relative error of the output; 0 where it is no number, or has another size. */
         public double agreement(Result reference) {
             double error = output.length == reference.output.length ? 0 : Double.NaN;
@@ -101,8 +108,13 @@ public final class Benchmark {
     /**
      * @param call gives the output for the last of its frames, which a fault in batches would spoil
      * @param sideBySide whether each core of a CPU takes a call of its own
+     * @param masks is called once, and is not timed
      */
-    private record Work(int frames, boolean sideBySide, Supplier<float[]> call) {}
+    private record Work(int frames, boolean sideBySide, Supplier<float[]> call, Supplier<InstanceMasks> masks) {
+        Work(int frames, boolean sideBySide, Supplier<float[]> call) {
+            this(frames, sideBySide, call, () -> InstanceMasks.NONE);
+        }
+    }
 
     /**
      * The settings give the sizes of the images.
@@ -117,7 +129,31 @@ public final class Benchmark {
 
     /** @param runtime has no network loaded; the caller closes it */
     public Result run(ShippedModel model, ModelRuntime runtime) {
-        return measure(runtime, Engines.ONNX_RUNTIME, () -> new Work(1, true, call(model, runtime)));
+        return model == ShippedModel.INSTANCES
+                ? runHead(runtime.network(model), runtime)
+                : measure(runtime, Engines.ONNX_RUNTIME, () -> new Work(1, true, call(model, runtime)));
+    }
+
+    /**
+     * The same for the graph of the instance network. Its tokens are random, and so the same on every device. They give about 80 small masks
+     * all over the frame, which show any rounding.
+     */
+    public Result runHead(Network<Graph> head, ModelRuntime runtime) {
+        return measure(runtime, Engines.ONNX_RUNTIME, () -> {
+            int height = SoloHead.PATCH * ROWS;
+            int width = SoloHead.PATCH * COLUMNS;
+            int channels = ShippedModel.OBJECTNESS.card().dimension();
+            float[] tokens = Layer.Start.normal(1).values(new SplittableRandom(1), ROWS * COLUMNS * channels);
+            List<Tensor> inputs = List.of(
+                    new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(frame), height, width),
+                    new Tensor(new long[] {1, ROWS * COLUMNS, channels}, tokens));
+            Supplier<List<Tensor>> call = () -> head.run("a frame", graph -> graph.run(inputs));
+            return new Work(1, true, () -> sorted(call.get()), () -> {
+                List<Tensor> outputs = call.get();
+                return InstanceMasks.of(
+                        outputs.get(0), outputs.get(1), height / SoloHead.STRIDE, width / SoloHead.STRIDE, 0);
+            });
+        });
     }
 
     /** The same for a model of the cache. */
@@ -173,18 +209,9 @@ public final class Benchmark {
             return () -> backbone.tokens(List.of(frame), ROWS, COLUMNS).values();
         }
         ImageTensor images = new ImageTensor(model.card().input());
-        if (model == ShippedModel.FUSION) {
-            FusionNetwork fusion = new FusionNetwork(runtime);
-            float[] plane = Arrays.copyOf(images.of(List.of(frame), 144, 256).values(), 144 * 256);
-            return () -> fusion.process(Collections.nCopies(CUES, plane), 256, 144);
-        }
-        Network<Graph> head = runtime.network(model);
-        int width = ShippedModel.OBJECTNESS.card().dimension();
-        float[] tokens = Layer.Start.normal(1).values(new SplittableRandom(1), ROWS * COLUMNS * width);
-        List<Tensor> inputs = List.of(
-                images.of(List.of(frame), SoloHead.PATCH * ROWS, SoloHead.PATCH * COLUMNS),
-                new Tensor(new long[] {1, ROWS * COLUMNS, width}, tokens));
-        return () -> sorted(head.run("a frame", graph -> graph.run(inputs)));
+        FusionNetwork fusion = new FusionNetwork(runtime);
+        float[] plane = Arrays.copyOf(images.of(List.of(frame), 144, 256).values(), 144 * 256);
+        return () -> fusion.process(Collections.nCopies(CUES, plane), 256, 144);
     }
 
     private Work work(ModelFolder folder, ModelRuntime runtime) {
@@ -262,12 +289,9 @@ public final class Benchmark {
             most = Math.max(most, memory.getAsLong());
         }
         try {
+            Result timed = run.join();
             return new Result(
-                    device,
-                    run.join().output(),
-                    run.join().framesPerSecond(),
-                    most - before,
-                    run.join().busy());
+                    device, timed.output(), timed.masks(), timed.framesPerSecond(), most - before, timed.busy());
         } catch (CompletionException e) {
             throw Failures.causeOf(e);
         }
@@ -276,6 +300,7 @@ public final class Benchmark {
     private Result time(Work work, ComputeDevice device, int threads) {
         // The first call loads the network, and on a GPU chooses its kernels.
         float[] output = work.call().get();
+        InstanceMasks masks = work.masks().get();
         int calls = work.sideBySide() && !device.isGpu() ? threads : 1;
         Duration timed = device.isGpu() ? TIMED_ON_GPU : TIMED;
         CompletableFuture<Double> busy = CompletableFuture.supplyAsync(
@@ -290,6 +315,6 @@ public final class Benchmark {
                     .toList();
             frames += (long) outputs.size() * work.frames();
         } while (System.nanoTime() - start < timed.toNanos());
-        return new Result(device, output, frames * 1e9 / (System.nanoTime() - start), 0, busy.join());
+        return new Result(device, output, masks, frames * 1e9 / (System.nanoTime() - start), 0, busy.join());
     }
 }

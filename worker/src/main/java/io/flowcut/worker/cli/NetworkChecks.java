@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.Benchmark;
 import io.flowcut.activities.models.Benchmark.Result;
+import io.flowcut.activities.models.InstanceMasks;
 import io.flowcut.activities.models.runtime.CudaKernels;
 import io.flowcut.activities.models.runtime.EngineFailures;
 import io.flowcut.activities.models.runtime.Engines;
@@ -42,6 +43,9 @@ import java.util.stream.Collectors;
 record NetworkChecks(FlowCutConfig config, ModelCache cache) {
     /** With floats in place of its 8-bit products, as on a GPU, the objectness network has an agreement of 0.92. */
     private static final double LEAST_AGREEMENT = 0.8;
+
+    /** Where its products are rounded to TF32, the masks of the instance network have an IoU of about 0.8, and otherwise above 0.99. */
+    private static final double LEAST_IOU = 0.95;
 
     /**
      * Tests hold the graphs that FlowCut ships and builds against the same table.
@@ -173,10 +177,15 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
     /** @throws FlowCutException when they do not agree */
     static String compare(Result gpu, Result cpu) {
         double agreement = gpu.agreement(cpu);
-        String line =
-                String.format(Locale.ROOT, "agreement %.2f%%; %s; %s", 100 * agreement, describe(gpu), describe(cpu));
+        double iou = gpu.masks().iou(cpu.masks());
+        String masks = cpu.masks().equals(InstanceMasks.NONE) ? "" : String.format(Locale.ROOT, "; mask IoU %.3f", iou);
+        String line = String.format(
+                Locale.ROOT, "agreement %.2f%%; %s; %s%s", 100 * agreement, describe(gpu), describe(cpu), masks);
         if (agreement < LEAST_AGREEMENT) {
             throw new FlowCutException(ErrorType.DEVICE, "the outputs differ: " + line);
+        }
+        if (iou < LEAST_IOU) {
+            throw new FlowCutException(ErrorType.DEVICE, "the masks differ: " + line);
         }
         return line;
     }

@@ -3,14 +3,25 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ai.onnx.proto.OnnxMl.ModelProto;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.models.Benchmark;
 import io.flowcut.activities.models.Benchmark.Result;
+import io.flowcut.activities.models.InstanceMasks;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.runtime.ComputeDevice;
+import io.flowcut.activities.models.runtime.CudaGraph;
+import io.flowcut.activities.models.runtime.CudaGraphs;
+import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.Tf32;
+import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.TinyModels;
+import io.flowcut.workflows.config.PipelineConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -109,15 +120,34 @@ class DoctorCommandTest extends CommandTest {
 
     @Test
     void aGpuWhoseOutputsDifferFromThoseOfTheCpuFailsTheBenchmark() {
-        Result cpu = new Result(ComputeDevice.CPU, new float[] {3, 4}, 2, 5 << 20, Double.NaN);
-        Function<float[], String> line =
-                output -> NetworkChecks.compare(new Result(new ComputeDevice(0), output, 50, 9 << 20, 0.8), cpu);
+        Result cpu = new Result(ComputeDevice.CPU, new float[] {3, 4}, InstanceMasks.NONE, 2, 5 << 20, Double.NaN);
+        Function<float[], String> line = output -> NetworkChecks.compare(
+                new Result(new ComputeDevice(0), output, InstanceMasks.NONE, 50, 9 << 20, 0.8), cpu);
 
         assertThat(line.apply(new float[] {3, 4.05f}))
                 .isEqualTo("agreement 99.00%; gpu:0: 50.00 frames/s, 9 MiB, 80% busy; cpu: 2.00 frames/s, 5 MiB");
         for (float[] wrong : new float[][] {{4, 3}, {3, Float.NaN}, {3, 4, 0}}) {
             assertThatThrownBy(() -> line.apply(wrong)).hasMessageStartingWith("the outputs differ");
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aGpuThatRoundsTheProductsOfMasksFailsTheBenchmarkAndOneWithTheRewrittenGraphPasses() throws IOException {
+        ModelProto stored = ModelProto.parseFrom(ShippedModel.INSTANCES.read());
+        Benchmark benchmark =
+                new Benchmark(PipelineConfig.DEFAULT.flow(), PipelineConfig.DEFAULT.features(), gpu -> Double.NaN);
+        Function<ModelProto, Result> run = model -> {
+            try (Network<Graph> head = CudaGraphs.load(model)) {
+                return benchmark.runHead(head, Runtimes.CPU);
+            }
+        };
+        Result cpu = run.apply(stored);
+
+        assertThatThrownBy(() -> NetworkChecks.compare(run.apply(Tf32.emulated(stored)), cpu))
+                .hasMessageStartingWith("the masks differ");
+        assertThat(NetworkChecks.compare(run.apply(Tf32.emulated(CudaGraph.of(stored))), cpu))
+                .containsPattern("mask IoU (0.99|1.00)");
     }
 
     @Test

@@ -39,6 +39,9 @@ public final class OnnxGraph {
 
     private static final int IR_VERSION = 9;
 
+    /** The names of the values between the nodes begin with this. */
+    private static final String PREFIX = "flowcut/";
+
     private final ModelProto.Builder model =
             ModelProto.newBuilder().setIrVersion(IR_VERSION).setProducerName(PRODUCER);
     private final GraphProto.Builder graph = GraphProto.newBuilder();
@@ -120,7 +123,12 @@ public final class OnnxGraph {
     }
 
     private Value unnamed() {
-        return new Value("flowcut/" + names++);
+        return new Value(PREFIX + names++);
+    }
+
+    /** Whether this class wrote a node. Unlike the producer's name, that still shows after another tool has cut out a part of the graph. */
+    static boolean wrote(NodeProto node) {
+        return node.getOutputList().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
     /**
@@ -171,10 +179,14 @@ public final class OnnxGraph {
                 .forEach(graph::addInitializer);
     }
 
-    /** @throws FlowCutException of type Storage when it cannot be written */
+    /**
+     * Writes the file, with its {@link MaskProducts} in double precision.
+     *
+     * @throws FlowCutException of type Storage when it cannot be written
+     */
     public void write(Path file) {
         try (OutputStream out = Files.newOutputStream(file)) {
-            model().writeTo(out);
+            MaskProducts.inDoubles(model()).writeTo(out);
         } catch (IOException e) {
             throw FlowCutException.storage(file, "cannot be written", e);
         }

@@ -8,6 +8,7 @@ import ai.onnx.proto.OnnxMl.TensorProto;
 import ai.onnx.proto.OnnxMl.TensorShapeProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
 import com.google.common.collect.Iterables;
+import io.flowcut.activities.models.layers.MaskProducts;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import java.util.ArrayList;
@@ -19,8 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Rewrites an ONNX graph for the CUDA provider, which would copy the data to the CPU and back for each node that it has no kernel for.
- * This happens at load time, because step keys follow the digests of the files.
+ * Rewrites an ONNX graph for the CUDA provider, which would copy the data to the CPU and back for each node that it has no kernel for,
+ * and would round the {@link MaskProducts} of the shipped head and of earlier models. This happens at load time, because step keys follow the digests of the files.
  */
 public final class CudaGraph {
     /** The newest opset for which the provider has all common operators. */
@@ -41,7 +42,7 @@ public final class CudaGraph {
         if (model.getGraph().getInitializerList().stream().anyMatch(one -> one.getExternalDataCount() > 0)) {
             return model;
         }
-        ModelProto floats = Dequantiser.apply(model);
+        ModelProto floats = Dequantiser.apply(MaskProducts.inDoubles(model));
         ModelProto own = model.getProducerName().equals(OnnxGraph.PRODUCER) ? ofOwn(floats) : floats;
         int opset = CudaKernels.opset(own, "");
         if (opset <= OPSET || opset > NEWEST_OPSET || CudaKernels.missing(own).isEmpty()) {

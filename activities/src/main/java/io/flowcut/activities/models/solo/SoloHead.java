@@ -229,6 +229,7 @@ public final class SoloHead extends Layer {
         }
         Value pull = centre.mul(penalty);
         Value bias = own.get(1).sub(pull.mul(centre).sum());
+        // MaskProducts recognises the kernels by their last part, the negated penalty.
         return new Output<>(
                 objectness.export(x),
                 quality.export(config.predictsBoxes() ? hidden : x),

@@ -3,10 +3,12 @@ package io.flowcut.activities.models.detr;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
 
+import ai.onnx.proto.OnnxMl.ModelProto;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.CudaGraphs;
+import io.flowcut.activities.models.runtime.Tf32;
 import io.flowcut.activities.models.store.ModelCard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +96,21 @@ class DetrTest {
                         new ModelCard.Input(
                                 ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD, 1, Optional.empty()));
         return folder.resolve("model.onnx");
+    }
+
+    @Test
+    void itsOutputsHardlyChangeInTf32() throws IOException {
+        ModelProto model = ModelProto.parseFrom(Files.readAllBytes(convert()));
+        List<Tensor> image = List.of(random(1, 3, 64, 96));
+
+        List<Tensor> exact = CudaGraphs.run(model, graph -> graph.run(image));
+        List<Tensor> rounded = CudaGraphs.run(Tf32.emulated(model), graph -> graph.run(image));
+
+        for (int output = 0; output < 2; output++) {
+            assertThat(rounded.get(output).values())
+                    .isNotEqualTo(exact.get(output).values())
+                    .containsExactly(exact.get(output).values(), offset(5e-3f));
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ai.onnx.proto.OnnxMl.ModelProto;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.testing.Runtimes;
@@ -21,6 +22,18 @@ public final class CudaGraphs {
         return Files.write(
                 file.resolveSibling("cuda-" + file.getFileName()),
                 CudaGraph.of(OnnxSignature.model(file).orElseThrow()).toByteArray());
+    }
+
+    /** A graph on the CPU; the caller closes it. */
+    public static Network<Graph> load(ModelProto model) {
+        return Runtimes.CPU.network(
+                "test", Engines.ONNX_RUNTIME, placement -> Graph.load(model.toByteArray(), placement));
+    }
+
+    public static List<Tensor> run(ModelProto model, Function<Graph, List<Tensor>> work) {
+        try (Network<Graph> network = load(model)) {
+            return network.run("a test", work);
+        }
     }
 
     public static List<Tensor> run(Path file, Function<Graph, List<Tensor>> work) {
