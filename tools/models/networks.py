@@ -9,6 +9,7 @@ import numpy as np
 import torch
 
 import checkpoints
+import raft_names
 from model_folder import IMAGENET, SYMMETRIC, UNIT, Golden
 from own_network import OwnNetwork
 from raft_flow import RaftFlow
@@ -108,7 +109,7 @@ def raft(name: str, checkpoint: Path | None, updates: int) -> Network:
     from torchvision.models.optical_flow import raft_large, raft_small
     network = (raft_large if name == "raft-large" else raft_small)(weights=None).eval()
     if checkpoint:
-        checkpoints.load_into(network, checkpoints.read(checkpoint), checkpoint, unused=())
+        checkpoints.load_into(network, raft_names.as_in_torchvision(checkpoints.read(checkpoint)), checkpoint, unused=())
     else:
         # Random updates would grow without bound and any rounding with them; trained ones settle.
         with torch.no_grad():
