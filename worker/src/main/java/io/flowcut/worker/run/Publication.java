@@ -79,8 +79,7 @@ record Publication(StagedLabels labels, Storage storage, FlowCutConfig config) {
         return Claim.all(files, root, file -> false).stream()
                 .filter(claim -> !claim.owner().finished() && claim.owner().sinceMillis() <= written.toEpochMilli())
                 .anyMatch(claim -> !claim.owner().firstRun().isEmpty()
-                        || !(claim.owner().process().host().equals(Claim.Holder.THIS.host())
-                                || claim.isOlderThan(OutputOwnership.PROCESS_LEASE)));
+                        || !(claim.owner().process().isHere() || claim.isOlderThan(OutputOwnership.PROCESS_LEASE)));
     }
 
     /** Finishes what a killed job has begun in an output folder, if anything. Where that fails, the next job starts from the last labels that were whole. */
