@@ -1,6 +1,5 @@
 package io.flowcut.workflows.training;
 
-import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
