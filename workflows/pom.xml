@@ -15,7 +15,7 @@
 
   <properties>
     <!-- What docs/applications.md calls public; tools/release/release_test.py compares the pages with its list. -->
-    <javadoc.sources>**/api/*.java,**/TaskQueues.java,**/ArtifactRef.java,**/GpuUse.java,**/Progress.java,**/AssemblyResult.java,**/FailureReport.java,**/LabellingControls.java,**/RunningVideo.java,**/VideoOutcome.java,**/StepReport.java,**/TrainingControls.java,**/TrainingProgress.java,**/Validation.java,**/workflows/package-info.java,**/assembly/package-info.java,**/dataset/package-info.java,**/training/package-info.java</javadoc.sources>
+    <javadoc.sources>**/api/*.java,**/TaskQueues.java,**/ArtifactRef.java,**/GpuUse.java,**/Progress.java,**/AssemblyResult.java,**/FailureReport.java,**/LabellingControls.java,**/RunningVideo.java,**/VideoOutcome.java,**/ContestScores.java,**/StepReport.java,**/TrainingControls.java,**/TrainingProgress.java,**/Validation.java,**/workflows/package-info.java,**/assembly/package-info.java,**/dataset/package-info.java,**/training/package-info.java</javadoc.sources>
   </properties>
 
   <dependencies>

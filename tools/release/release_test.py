@@ -50,6 +50,7 @@ PUBLIC = [
     "io.flowcut.workflows.dataset.LabellingControls",
     "io.flowcut.workflows.dataset.RunningVideo",
     "io.flowcut.workflows.dataset.VideoOutcome$FailedVideo",
+    "io.flowcut.workflows.training.ContestScores",
     "io.flowcut.workflows.training.StepReport",
     "io.flowcut.workflows.training.TrainingControls",
     "io.flowcut.workflows.training.TrainingProgress",

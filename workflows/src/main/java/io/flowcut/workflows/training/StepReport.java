@@ -42,8 +42,19 @@ public record StepReport(
             Map<String, Double> terms,
             double learningRate,
             double gradientNorm,
+            double seconds,
+            int reducedBatch) {
+        this(step, loss, terms, learningRate, gradientNorm, seconds, reducedBatch, List.of());
+    }
+
+    public StepReport(
+            long step,
+            double loss,
+            Map<String, Double> terms,
+            double learningRate,
+            double gradientNorm,
             double seconds) {
-        this(step, loss, terms, learningRate, gradientNorm, seconds, 0, List.of());
+        this(step, loss, terms, learningRate, gradientNorm, seconds, 0);
     }
 
     /** The line that names the unreadable videos; empty where there are none. */
