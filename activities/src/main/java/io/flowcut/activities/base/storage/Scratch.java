@@ -191,16 +191,19 @@ public final class Scratch implements RecordStore {
      *
      * @param newest key of the file that is about to be used and stays, even when it is larger than the limit by itself
      */
-    private synchronized void makeRoom(String newest) {
-        try (FileChannel channel = openLock();
-                FileLock held = channel.tryLock()) {
-            if (held != null) {
-                sweep(newest);
+    private void makeRoom(String newest) {
+        // A file's lock keeps only other processes out, so threads take turns by the class.
+        synchronized (Scratch.class) {
+            try (FileChannel channel = openLock();
+                    FileLock held = channel.tryLock()) {
+                if (held != null) {
+                    sweep(newest);
+                }
+            } catch (OverlappingFileLockException e) {
+                LOG.trace("{}: another class loader of this process makes room already", folder);
+            } catch (IOException e) {
+                throw DiskFiles.failure(Location.of(folder), e);
             }
-        } catch (OverlappingFileLockException e) {
-            LOG.trace("{}: this process makes room already", folder);
-        } catch (IOException e) {
-            throw DiskFiles.failure(Location.of(folder), e);
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,14 @@ class ScratchTest {
         assertThat(other.id()).isEqualTo(one.id()).hasSize(36);
         assertThat(one.has("other")).isFalse();
         assertThat(one.open("other")).isEmpty();
+    }
+
+    @Test
+    void threadsOfOneProcessMayOpenTheFolderAtOnce() {
+        Stream<String> ids =
+                IntStream.range(0, 500).parallel().mapToObj(i -> open(100).id());
+
+        assertThat(ids.distinct()).hasSize(1);
     }
 
     @Test
