@@ -151,9 +151,12 @@ class UnattendedJobsTest {
             eventually(() -> assertThat(runs().get(0).get(DESCRIPTION)).startsWith("**Paused:** 0 of 3 videos"));
 
             assertThat(cluster.submit(videos, "--priority=1", "--again")).isEqualTo(job);
-            assertThat(awaitRuns("FINISHED").get(0).get(DESCRIPTION))
+            // The refused request has a run too.
+            List<Map<String, String>> both = awaitRuns("FINISHED", "FAILED");
+            assertThat(both.get(0).get(DESCRIPTION))
                     .startsWith("**Done with 1 skipped video** in")
                     .contains("Skipped `broken`");
+            assertThat(both.get(1).get(DESCRIPTION)).contains("belongs to the job");
             assertThat(cluster.out().resolve("run.json")).content().contains("doneWithSkippedVideos");
             assertThat(own).exists();
             assertThat(worker.err()).containsPattern("\\d\\d:\\d\\dZ flowcut: job \\S+ the video broken has failed");
@@ -163,7 +166,7 @@ class UnattendedJobsTest {
 
             Map<String, String> labels = Outputs.labelDigests(cluster.out());
             String failing = cluster.submit(videos, "--replace", "--set=dataset.maxFailedVideos=0");
-            assertThat(awaitRuns("FINISHED", "FAILED").get(1).get(DESCRIPTION))
+            assertThat(awaitRuns("FINISHED", "FAILED", "FAILED").get(2).get(DESCRIPTION))
                     .startsWith("**Failed**")
                     .contains("maxFailedVideos");
             assertThat(cluster.run("status", failing).out()).contains("of 3 done, 1 failed");
