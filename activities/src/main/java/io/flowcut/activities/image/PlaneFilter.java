@@ -1,5 +1,6 @@
 package io.flowcut.activities.image;
 
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.objects.BinaryMask;
 import java.util.function.IntConsumer;
 import org.bytedeco.javacpp.DoublePointer;
@@ -56,6 +57,16 @@ public final class PlaneFilter {
         }
     }
 
+    /** Where logits are above 0, once they are interpolated linearly to another size. */
+    public static BinaryMask positive(float[] logits, FrameSize size, FrameSize newSize) {
+        try (Mat plane = mat(logits, size.width(), size.height(), 1)) {
+            resize(plane, newSize.width(), newSize.height(), opencv_imgproc.INTER_LINEAR);
+            opencv_imgproc.threshold(plane, plane, 0, 1, opencv_imgproc.THRESH_BINARY);
+            plane.convertTo(plane, opencv_core.CV_8U);
+            return new BinaryMask(newSize.width(), newSize.height(), bytes(plane));
+        }
+    }
+
     /** The pixels of an image at a smaller size, 3 bytes each. */
     public static byte[] pixels(RgbImage image, int width, int height) {
         try (Mat picture = picture(image, width, height)) {
@@ -102,7 +113,11 @@ public final class PlaneFilter {
     public static void forSmallRegions(BinaryMask mask, double small, IntConsumer visitor) {
         mask.box().ifPresent(box -> {
             int[] regions = regions(mask.cut(box).pixels(), box.width(), box.height());
-            int[] areas = new int[regions.length + 1];
+            int[] areas = new int[Ints.max(regions) + 1];
+            // A single region has the area of the mask.
+            if (areas.length == 2 && mask.area() >= small) {
+                return;
+            }
             for (int region : regions) {
                 areas[region]++;
             }
@@ -188,10 +203,10 @@ public final class PlaneFilter {
                 Scalar outside = new Scalar()) {
             opencv_core.copyMakeBorder(source, framed, 1, 1, 1, 1, opencv_core.BORDER_CONSTANT, outside);
             opencv_imgproc.distanceTransform(framed, depths, opencv_imgproc.DIST_L2, opencv_imgproc.DIST_MASK_5);
-            float[] all = floats(depths);
+            FloatPointer all = new FloatPointer(depths.data());
             float[] own = new float[width * height];
             for (int y = 0; y < height; y++) {
-                System.arraycopy(all, (y + 1) * (width + 2) + 1, own, y * width, width);
+                all.position((y + 1L) * (width + 2) + 1).get(own, y * width, width);
             }
             return own;
         }

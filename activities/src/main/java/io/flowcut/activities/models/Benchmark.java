@@ -3,6 +3,7 @@ package io.flowcut.activities.models;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.step.Failures;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.ImagePair;
 import io.flowcut.activities.image.RgbImage;
@@ -29,14 +30,18 @@ import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.models.siglip.Siglip;
 import io.flowcut.activities.models.siglip.SiglipEncoder;
+import io.flowcut.activities.models.solo.Solo;
+import io.flowcut.activities.models.solo.SoloGraph;
 import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.tokens.TokenNetwork;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
@@ -82,7 +87,7 @@ public final class Benchmark {
     private final RgbImage frame = texture.part(0, 0, WIDTH, HEIGHT, false);
 
     /**
-     * @param masks those of the instance network; none for other networks
+     * @param masks those of the instance network or of a default model; none for other networks
      * @param bytes by how much the memory in use rose at most: that of the GPU, or on the CPU that of the process
      * @param busy the share of the time in which the GPU worked; NaN where that is not known
      */
@@ -140,20 +145,49 @@ public final class Benchmark {
      */
     public Result runHead(Network<Graph> head, ModelRuntime runtime) {
         return measure(runtime, Engines.ONNX_RUNTIME, () -> {
-            int height = SoloHead.PATCH * ROWS;
-            int width = SoloHead.PATCH * COLUMNS;
-            int channels = ShippedModel.OBJECTNESS.card().dimension();
-            float[] tokens = Layer.Start.normal(1).values(new SplittableRandom(1), ROWS * COLUMNS * channels);
-            List<Tensor> inputs = List.of(
-                    new ImageTensor(ShippedModel.INSTANCES.card().input()).of(List.of(frame), height, width),
-                    new Tensor(new long[] {1, ROWS * COLUMNS, channels}, tokens));
-            Supplier<List<Tensor>> call = () -> head.run("a frame", graph -> graph.run(inputs));
-            return new Work(1, true, () -> sorted(call.get()), () -> {
-                List<Tensor> outputs = call.get();
-                return InstanceMasks.of(
-                        outputs.get(0), outputs.get(1), height / SoloHead.STRIDE, width / SoloHead.STRIDE, 0);
-            });
+            Supplier<List<Tensor>> call = onRandomTokens(
+                    head, ROWS, COLUMNS, ShippedModel.OBJECTNESS.card().dimension());
+            return new Work(1, true, () -> sorted(call.get()), () -> masks(call.get(), ROWS, COLUMNS));
         });
+    }
+
+    private Supplier<List<Tensor>> onRandomTokens(Network<Graph> head, int rows, int columns, int channels) {
+        float[] tokens = Layer.Start.normal(1).values(new SplittableRandom(1), rows * columns * channels);
+        List<Tensor> inputs = List.of(
+                new ImageTensor(ShippedModel.INSTANCES.card().input())
+                        .of(List.of(frame), SoloHead.PATCH * rows, SoloHead.PATCH * columns),
+                new Tensor(new long[] {1, (long) rows * columns, channels}, tokens));
+        return () -> head.run("a frame", graph -> graph.run(inputs));
+    }
+
+    private static InstanceMasks masks(List<Tensor> outputs, int rows, int columns) {
+        int cells = SoloHead.PATCH / SoloHead.STRIDE;
+        return InstanceMasks.of(outputs.get(0), outputs.get(1), rows * cells, columns * cells, 0);
+    }
+
+    /** Those of a default model's head by itself, since its 8-bit backbone differs between devices anyway. Other models have none. */
+    private InstanceMasks masksOfHead(Path graph, ModelRuntime runtime) {
+        Path folder = graph.resolveSibling("");
+        NetworkConfig sizes = ModelDescription.read(folder).network();
+        if (!sizes.onDinov2() || !new Solo().summary(folder, "").staged()) {
+            return InstanceMasks.NONE;
+        }
+        try (WorkFolder work = new WorkFolder()) {
+            Path backbone = work.path().resolve("backbone.onnx");
+            Path head = work.path().resolve("head.onnx");
+            SoloGraph.divide(graph, sizes, backbone, head);
+            int channels = runtime.network(graph.toString(), backbone)
+                    .run("a frame", loaded -> loaded.run(frame.pixels(), 1, HEIGHT, WIDTH, 3))
+                    .get(1)
+                    .length(2);
+            int rows = sizes.height() / SoloHead.PATCH;
+            int columns = sizes.width() / SoloHead.PATCH;
+            return masks(
+                    onRandomTokens(runtime.network(graph.toString(), head), rows, columns, channels)
+                            .get(),
+                    rows,
+                    columns);
+        }
     }
 
     /** The same for a model of the cache. */
@@ -168,11 +202,17 @@ public final class Benchmark {
             int batch = Detector.batch(network).size();
             byte[] frames =
                     Bytes.concat(Collections.nCopies(batch, frame.pixels()).toArray(byte[][]::new));
-            return new Work(batch, true, () -> {
-                List<Tensor> outputs = network.run("frames", loaded -> loaded.run(frames, batch, HEIGHT, WIDTH, 3));
-                return sorted(
-                        outputs.stream().map(output -> output.item(batch - 1)).toList());
-            });
+            return new Work(
+                    batch,
+                    true,
+                    () -> {
+                        List<Tensor> outputs =
+                                network.run("frames", loaded -> loaded.run(frames, batch, HEIGHT, WIDTH, 3));
+                        return sorted(outputs.stream()
+                                .map(output -> output.item(batch - 1))
+                                .toList());
+                    },
+                    () -> masksOfHead(graph, runtime));
         });
     }
 
@@ -186,14 +226,14 @@ public final class Benchmark {
         return measure(runtime, Engines.PYTORCH, () -> {
             Model<Sam> model = open(folder, runtime, Sam.class);
             int side = model.run("loading", Sam::side);
-            Tensor image = new ImageTensor(folder.card().input()).of(List.of(frame), side, side);
-            Proposal object = model.run("a frame", sam -> sam.segment(sam.see(image), box(side)));
+            RgbImage image = frame.resized(side, side);
+            Proposal object = model.run(
+                    "a frame", sam -> sam.with(image, folder.card().input(), seen -> sam.segment(seen, box(side))));
             Function<Sam, float[]> follow = sam -> {
-                ImageEmbedding seen = sam.see(image);
-                Sam.Memory memory = sam.remember(seen, object);
-                return sam.follow(seen, memory, List.of(memory), List.of())
-                        .get(0)
-                        .logits();
+                try (ImageEmbedding seen = sam.see(image, folder.card().input());
+                        Sam.Memory memory = sam.remember(seen, object)) {
+                    return sam.follow(seen, memory, List.of(memory), List.of()).logits();
+                }
             };
             return new Work(1, false, () -> model.run("a frame", follow));
         });
@@ -236,9 +276,10 @@ public final class Benchmark {
             case OUTLINE -> {
                 Model<Sam> model = open(folder, runtime, Sam.class);
                 int side = model.run("loading", Sam::sceneSide);
-                Tensor image = new ImageTensor(card.input()).of(List.of(frame), side, side);
+                RgbImage image = frame.resized(side, side);
                 Function<Sam, float[]> segment =
-                        sam -> sam.segment(sam.see(image), box(side)).logits();
+                        sam -> sam.with(image, folder.card().input(), seen -> sam.segment(seen, box(side)))
+                                .logits();
                 yield new Work(1, false, () -> model.run("a frame", segment));
             }
             case CLASSES -> {

@@ -43,10 +43,15 @@ public record BinaryMask(int width, int height, byte[] pixels) {
 
     /** The pixels whose probability, row-major, is above one half. */
     public static BinaryMask likely(float[] probability, int width, int height) {
-        byte[] pixels = new byte[probability.length];
+        return above(probability, 0.5f, width, height);
+    }
+
+    /** The pixels whose value, row-major, is above a threshold. */
+    public static BinaryMask above(float[] values, float threshold, int width, int height) {
+        byte[] pixels = new byte[values.length];
         for (int i = 0; i < pixels.length; i++) {
             // The sign of the difference, for a branch would be mispredicted at every boundary.
-            pixels[i] = (byte) (Float.floatToRawIntBits(0.5f - probability[i]) >>> 31);
+            pixels[i] = (byte) (Float.floatToRawIntBits(threshold - values[i]) >>> 31);
         }
         return new BinaryMask(width, height, pixels);
     }

@@ -100,6 +100,7 @@ public record KeyFrameSegmenter(
     /** Tells apart the networks that give other masks; empty without SAM. */
     public String identity() {
         return found.map(Supplier::get).map(ModelFolder::identity).orElse("")
+                + (sam().isPresent() ? " boxes " + BoxSegmenter.VERSION : "")
                 + (quality() == SamQuality.FULL ? " in full" : "");
     }
 

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 public record SamRefiner(OutlineConfig outline, Supplier<ModelFolder> found, ModelRuntime runtime) {
     /** To be raised whenever the same tracks and frames give another result. */
-    private static final int VERSION = 10;
+    private static final int VERSION = 11;
 
     /** Pixels that images are reduced to. */
     private static final double MOST_PIXELS = 1920 * 1080;
@@ -103,6 +103,7 @@ public record SamRefiner(OutlineConfig outline, Supplier<ModelFolder> found, Mod
         }
         ShotImages images = new ShotImages();
         try (FrameSource source = host.videos().apply(keys.video())) {
+            source.passThrough();
             for (int frame = given.frames().first(); frame < given.frames().end(); frame++) {
                 images.add(source.read(frame).resized(size.width(), size.height()));
                 alive.run();

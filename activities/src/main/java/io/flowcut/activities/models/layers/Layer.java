@@ -5,10 +5,12 @@ import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Parameter;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
@@ -20,6 +22,8 @@ import java.util.function.UnaryOperator;
 public abstract class Layer {
     private final Map<String, Layer> parts = new LinkedHashMap<>();
     private final Map<String, Weight> weights = new LinkedHashMap<>();
+
+    private final Map<Object, NDArray> constants = new HashMap<>();
 
     private record Weight(Parameter parameter, Start start, Shape shape) {}
 
@@ -87,6 +91,26 @@ public abstract class Layer {
                 .build();
         weights.put(name, new Weight(parameter, start, new Shape(shape)));
         return parameter;
+    }
+
+    /**
+     * An array that is computed once, and stays on the device as long as the weights do. So it must not depend on a weight that is trained. What is computed
+     * from it would live as long, so it has to be the second operand, or else a {@linkplain Pass#view view}.
+     *
+     * @param key tells it from this layer's other constants, and covers all that it depends on
+     */
+    protected final synchronized NDArray constant(Object key, Function<Pass, NDArray> compute) {
+        NDArray known = constants.get(key);
+        if (known == null) {
+            NDManager owner = arrays().values().iterator().next().getManager();
+            known = Pass.infer(owner, pass -> {
+                NDArray array = compute.apply(pass);
+                array.attach(owner);
+                return array;
+            });
+            constants.put(key, known);
+        }
+        return known;
     }
 
     /** All weights of this layer and its parts by name, in the order in which they were added. */

@@ -35,7 +35,7 @@ public final class Layers {
         }
 
         public NDArray apply(Pass pass, NDArray input) {
-            return Linear.linear(pass.compute(input), pass.weight(weight), pass.weight(bias))
+            return Linear.linear(pass.compute(input), pass.operand(weight), pass.operand(bias))
                     .singletonOrThrow();
         }
 
@@ -45,10 +45,13 @@ public final class Layers {
         }
 
         /**
-         * The same for hundreds of tokens, as a convolution of single pixels. PyTorch gives that to oneDNN, which on AMD's processors is up to
+         * The same for hundreds of tokens, as a convolution of single pixels. PyTorch gives that to oneDNN, which on AMD's CPUs is up to
          * twice as fast as MKL. The dilation changes no number, and makes PyTorch choose so for any number of threads.
          */
         public NDArray applyToMany(Pass pass, NDArray input) {
+            if (pass.isOnGpu()) {
+                return apply(pass, input);
+            }
             if (pass.usesBfloat16()) {
                 return TorchFunction.BFLOAT16_LINEAR.apply(input, pass.weight(weight), pass.weight(bias));
             }
@@ -56,7 +59,7 @@ public final class Layers {
             long in = shape.tail();
             NDArray pixels = pass.compute(input).reshape(1, -1, 1, in).transpose(0, 3, 1, 2);
             NDArray kernel = pass.weight(weight).reshape(-1, in, 1, 1);
-            return Conv2d.conv2d(pixels, kernel, pass.weight(bias), new Shape(1, 1), new Shape(0, 0), new Shape(2, 2))
+            return Conv2d.conv2d(pixels, kernel, pass.operand(bias), new Shape(1, 1), new Shape(0, 0), new Shape(2, 2))
                     .singletonOrThrow()
                     .transpose(0, 2, 3, 1)
                     .reshape(shape.slice(0, shape.dimension() - 1).add(-1));
@@ -121,7 +124,7 @@ public final class Layers {
         }
 
         public NDArray apply(Pass pass, NDArray input) {
-            return LayerNorm.layerNorm(Pass.exact(input), shape, pass.exact(weight), pass.exact(bias), epsilon)
+            return LayerNorm.layerNorm(Pass.exact(input), shape, weight.getArray(), bias.getArray(), epsilon)
                     .singletonOrThrow();
         }
 

@@ -1,6 +1,8 @@
 package io.flowcut.activities.models.layers;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDArrays;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -81,6 +84,13 @@ public final class Pass {
         return view;
     }
 
+    /** Arrays of any managers, one below the other. */
+    public NDArray concat(List<NDArray> arrays) {
+        NDList own = new NDList(arrays);
+        own.set(0, view(own.head()));
+        return NDArrays.concat(own);
+    }
+
     /** The same pass without mixed precision. */
     public Pass inFloat32() {
         return new Pass(manager, DataType.FLOAT32);
@@ -89,6 +99,15 @@ public final class Pass {
     /** A weight in the type of the pass, cast once. */
     public NDArray weight(Parameter weight) {
         return views.computeIfAbsent(weight, key -> EngineArrays.cast(exact(key), type));
+    }
+
+    /** The same for an operand other than the first, which needs no view. Views are most of the calls that a small layer makes. */
+    public NDArray operand(Parameter weight) {
+        return type == DataType.FLOAT32 ? weight.getArray() : weight(weight);
+    }
+
+    public boolean isOnGpu() {
+        return manager.getDevice().isGpu();
     }
 
     /** An array in the type of the pass. */

@@ -1,19 +1,25 @@
 package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDArrays;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.HungarianAssignment;
+import java.nio.FloatBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntPredicate;
-import java.util.random.RandomGenerator;
+import java.util.Optional;
 
 /**
  * Finds for every object of a clip the query that stands for it in all frames: the cheapest one-to-one assignment, for
@@ -25,7 +31,7 @@ import java.util.random.RandomGenerator;
  *
  * @param dropLoss without it, every clip counts as complete
  */
-record ClipMatcher(int points, boolean dropLoss) {
+record ClipMatcher(boolean dropLoss) {
     /** Costs that are not numbers must not stop the assignment; the loss will not be finite either. */
     private static final double WORST = 1e9;
 
@@ -49,74 +55,117 @@ record ClipMatcher(int points, boolean dropLoss) {
     record Matches(List<Pair> pairs, BitSet unknown) {}
 
     /**
-     * @param classes (B, Q, 2) logits, without gradient
-     * @param masks (B, T, Q, h, w) logits, without gradient
+     * What one layer predicts.
+     *
+     * @param classes (B, Q, 2) logits
+     * @param masks (B, T, Q, h, w) logits
+     * @param points (clips with objects, P, 2): where the masks are compared
+     */
+    record Prediction(NDArray classes, NDArray masks, NDArray points) {}
+
+    /**
+     * The matches of each layer. A GPU is waited for once, for the costs of all layers and clips.
+     *
      * @param truth (objects of all clips, T, H, W)
      */
-    Matches match(NDArray classes, NDArray masks, List<TrainingClip> clips, NDArray truth, RandomGenerator random) {
-        int queries = (int) classes.size(1);
+    List<Matches> match(Pass pass, List<Prediction> layers, List<TrainingClip> clips, NDArray truth) {
+        Optional<NDArray> marks = marks(pass, clips);
+        List<NDArray> tables = new ArrayList<>();
+        for (Prediction layer : layers) {
+            for (int clip = 0, first = 0, compared = 0;
+                    clip < clips.size();
+                    first += clips.get(clip++).instances()) {
+                if (clips.get(clip).instances() > 0) {
+                    NDArray at = EngineArrays.slice(layer.points(), 0, compared, compared + 1);
+                    NDArray objects = EngineArrays.slice(
+                            truth, 0, first, first + clips.get(clip).instances());
+                    tables.add(compare(pass, layer, clip, objects, marks, at));
+                    compared++;
+                }
+            }
+        }
+        Iterator<Tensor> read = EngineArrays.tensors(tables).iterator();
+        return layers.stream().map(layer -> matches(clips, read)).toList();
+    }
+
+    /** (B, 2, T, H, W): 1 on doubtful and on refuted pixels, and -1 elsewhere. Empty where no clip has marks. */
+    private static Optional<NDArray> marks(Pass pass, List<TrainingClip> clips) {
+        if (clips.stream().allMatch(clip -> clip.marks().length == 0)) {
+            return Optional.empty();
+        }
+        TrainingClip any = clips.get(0);
+        int pixels = any.frames() * any.height() * any.width();
+        FloatBuffer votes = FloatBuffer.allocate(2 * pixels * clips.size());
+        for (TrainingClip clip : clips) {
+            for (byte mark : new byte[] {TrainingClip.DOUBTFUL, TrainingClip.REFUTED}) {
+                for (byte own : Arrays.copyOf(clip.marks(), pixels)) {
+                    votes.put(own == mark ? 1 : -1);
+                }
+            }
+        }
+        return Optional.of(pass.constant(votes.array(), clips.size(), 2, any.frames(), any.height(), any.width()));
+    }
+
+    /** A row for each query of a clip: its cost for each object, and three numbers that are above 0 where it is uncovered, doubtful and refuted. */
+    private static NDArray compare(
+            Pass pass, Prediction layer, int clip, NDArray objects, Optional<NDArray> marks, NDArray at) {
+        long queries = layer.classes().size(1);
+        return pass.apart(layer.masks().stopGradient(), (part, masks) -> {
+            NDArray logits =
+                    PointSampler.sample(masks.get(clip), at).swapAxes(0, 1).reshape(queries, -1);
+            NDArray targets = PointSampler.sample(part.view(objects), at).reshape(objects.size(0), -1);
+            NDArray probabilities = layer.classes().stopGradient().softmax(2).get("{}, :, 0", clip);
+            NDArray votes = marks.map(all ->
+                            PointSampler.sample(part.view(all).get(clip), at).reshape(2, -1))
+                    .map(atPoints -> EngineArrays.above(logits, 0).matMul(atPoints.transpose()))
+                    .orElseGet(() -> part.manager().zeros(new Shape(queries, 2)));
+            return NDArrays.concat(
+                    new NDList(
+                            cost(probabilities, logits, targets),
+                            uncovered(probabilities, logits, targets).expandDims(1),
+                            votes),
+                    1);
+        });
+    }
+
+    /** @param tables gives what {@link #compare} has made of each clip with objects */
+    private Matches matches(List<TrainingClip> clips, Iterator<Tensor> tables) {
         List<Pair> pairs = new ArrayList<>();
         BitSet unknown = new BitSet();
-        int first = 0;
-        for (int index = 0; index < clips.size(); index++) {
-            TrainingClip clip = clips.get(index);
-            int objects = clip.instances();
+        for (int clip = 0, first = 0;
+                clip < clips.size();
+                first += clips.get(clip++).instances()) {
+            int objects = clips.get(clip).instances();
             if (objects == 0) {
                 continue;
             }
-            NDArray at = PointSampler.random(masks.getManager(), random, 1, points);
-            NDArray logits =
-                    PointSampler.sample(masks.get(index), at).swapAxes(0, 1).reshape(queries, -1);
-            NDArray targets = PointSampler.sample(truth.get("{}:{}", first, first + objects), at)
-                    .reshape(objects, -1);
-            NDArray probabilities = classes.softmax(2).get("{}, :, 0", index);
-
-            float[] found = dropLoss && !clip.complete()
-                    ? uncovered(probabilities, logits, targets).toFloatArray()
-                    : new float[queries];
-            IntPredicate doubtful = liesOn(TrainingClip.DOUBTFUL, clip, logits, at);
-            IntPredicate refuted = liesOn(TrainingClip.REFUTED, clip, logits, at);
-            int[] queryOf = assign(cost(probabilities, logits, targets).toFloatArray(), queries, objects);
+            Tensor table = tables.next();
+            int queries = table.length(0);
+            int[] queryOf = assign(table, objects);
             for (int query = 0; query < queries; query++) {
-                unknown.set(
-                        index * queries + query, (found[query] > 0 && !refuted.test(query)) || doubtful.test(query));
+                float[] row = table.item(query).values();
+                boolean uncovered = dropLoss && !clips.get(clip).complete() && row[objects] > 0;
+                boolean doubtful = row[objects + 1] > 0;
+                boolean refuted = row[objects + 2] > 0;
+                unknown.set(clip * queries + query, (uncovered && !refuted) || doubtful);
                 int object = Ints.indexOf(queryOf, query);
                 if (object >= 0) {
-                    pairs.add(new Pair(index, query, first + object));
+                    pairs.add(new Pair(clip, query, first + object));
                 }
             }
-            first += objects;
         }
         return new Matches(pairs, unknown);
     }
 
-    /** Tells the queries most of whose mask has a mark. */
-    private static IntPredicate liesOn(byte mark, TrainingClip clip, NDArray logits, NDArray at) {
-        if (clip.marks().length == 0) {
-            return query -> false;
-        }
-        float[] votes = new float[clip.marks().length];
-        for (int i = 0; i < votes.length; i++) {
-            votes[i] = clip.marks()[i] == mark ? 1 : -1;
-        }
-        NDArray planes = EngineArrays.create(
-                logits.getManager(), votes, new Shape(1, clip.frames(), clip.height(), clip.width()));
-        NDArray atPoints = PointSampler.sample(planes, at).reshape(-1);
-        float[] sums = logits.gt(0)
-                .toType(DataType.FLOAT32, false)
-                .mul(atPoints)
-                .sum(new int[] {-1})
-                .toFloatArray();
-        return query -> sums[query] > 0;
-    }
-
     /** (Q): above 0 for queries that are sure of a mask which no label covers; takes what {@link #cost} takes. */
     static NDArray uncovered(NDArray probabilities, NDArray logits, NDArray targets) {
-        NDArray inside = logits.gt(0).toType(DataType.FLOAT32, false);
+        NDArray inside = EngineArrays.above(logits, 0);
         NDArray labelled = targets.max(new int[] {0});
         NDArray covered = inside.mul(labelled).sum(new int[] {-1});
-        NDArray beyond = inside.sum(new int[] {-1}).mul(COVERED).sub(covered);
-        return beyond.mul(probabilities.gte(SURE).toType(DataType.FLOAT32, false));
+        NDArray beyond = EngineArrays.scale(inside.sum(new int[] {-1}), COVERED).sub(covered);
+        return beyond.mul(probabilities
+                .gte(EngineArrays.number(logits.getManager(), SURE))
+                .toType(DataType.FLOAT32, false));
     }
 
     /**
@@ -133,21 +182,21 @@ record ClipMatcher(int points, boolean dropLoss) {
         NDArray inside = Activation.sigmoid(logits);
         // The entropy of a point is softplus(x) - x * target, so two products suffice.
         NDArray softPlus = Activation.softPlus(logits).sum(new int[] {-1}, true);
-        NDArray entropy = softPlus.sub(logits.matMul(truth)).div(points);
-        NDArray common = inside.matMul(truth).mul(2).add(1);
-        NDArray areas = targets.sum(new int[] {1});
-        NDArray both = inside.sum(new int[] {-1}, true).add(areas).add(1);
-        NDArray dice = common.div(both).neg().add(1);
-        return entropy.mul(MaskLoss.MASK_WEIGHT)
-                .add(dice.mul(MaskLoss.DICE_WEIGHT))
-                .sub(probabilities.expandDims(-1).mul(SetLoss.CLASS_WEIGHT));
+        NDArray entropy =
+                softPlus.sub(logits.matMul(truth)).div(EngineArrays.number(logits.getManager(), (double) points));
+        NDArray both = inside.sum(new int[] {-1}, true).add(targets.sum(new int[] {1}));
+        NDArray dice = MaskLoss.diceOfSums(inside.matMul(truth), both);
+        return EngineArrays.scale(entropy, MaskLoss.MASK_WEIGHT)
+                .add(EngineArrays.scale(dice, MaskLoss.DICE_WEIGHT))
+                .sub(EngineArrays.scale(probabilities.expandDims(-1), SetLoss.CLASS_WEIGHT));
     }
 
-    private static int[] assign(float[] costs, int queries, int objects) {
+    private static int[] assign(Tensor table, int objects) {
+        int queries = table.length(0);
         double[][] matrix = new double[objects][queries];
         for (int query = 0; query < queries; query++) {
             for (int k = 0; k < objects; k++) {
-                double value = costs[query * objects + k];
+                double value = table.values()[query * table.length(1) + k];
                 matrix[k][query] = Double.isFinite(value) ? value : WORST;
             }
         }

@@ -49,10 +49,16 @@ final class DeformableEncoder extends Layer {
             NDArray level = Pass.exact(features.get(i)).reshape(shape.get(0), channels, -1);
             tokens.add(level.swapAxes(1, 2));
             // It sees one frame at a time. FlowCut's own layout gives that the position of a clip's only frame.
-            float[] code =
-                    Attention.places(1, (int) shape.get(2), (int) shape.get(3), channels, /* inTime= */ !published);
+            NDArray code = constant(
+                    shape.slice(2),
+                    once -> once.constant(
+                            Attention.places(
+                                    1, (int) shape.get(2), (int) shape.get(3), channels, /* inTime= */ !published),
+                            1,
+                            level.size(2),
+                            channels));
             NDArray levelCode = codes.get(i).reshape(1, 1, channels);
-            places.add(pass.constant(code, 1, level.size(2), channels).add(levelCode));
+            places.add(pass.view(code).add(levelCode));
         }
         NDArray value = NDArrays.concat(tokens, 1);
         NDArray place = NDArrays.concat(places, 1);

@@ -73,8 +73,10 @@ final class MaskDecoder extends Layer {
                     .transpose(0, 1, 3, 2)
                     .reshape(clips, count, channels)
                     .add(levelCodes.get(level));
-            NDArray place = pass.constant(
-                    Attention.places(frames, height, width, channels, /* inTime= */ true), 1, count, channels);
+            NDArray place = constant(
+                    List.of(frames, height, width),
+                    once -> once.constant(
+                            Attention.places(frames, height, width, channels, /* inTime= */ true), 1, count, channels));
             tokens.add(token);
             keys.add(token.add(place));
         }
@@ -133,7 +135,7 @@ final class MaskDecoder extends Layer {
         Shape shape = maskLogits.getShape();
         NDArray flat = maskLogits.stopGradient().reshape(new Shape(-1).addAll(shape.slice(2)));
         NDArray outside = (antialiased ? Layers.scale(flat, level) : subsampled(flat, level))
-                .lt(0)
+                .lt(EngineArrays.number(flat.getManager(), 0))
                 .toType(DataType.FLOAT32, false)
                 .reshape(shape.slice(0, 3).add(-1))
                 .swapAxes(1, 2)

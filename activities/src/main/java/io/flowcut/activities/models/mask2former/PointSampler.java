@@ -1,10 +1,8 @@
 package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.NDManager;
-import ai.djl.ndarray.types.Shape;
-import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layers;
+import io.flowcut.activities.models.layers.Tensor;
 import java.util.random.RandomGenerator;
 
 /** Masks at random points, on which Mask2Former compares them. */
@@ -22,11 +20,11 @@ final class PointSampler {
     }
 
     /** (rows, count, 2). They come from the generator alone, never from the engine's. */
-    static NDArray random(NDManager manager, RandomGenerator random, int rows, int count) {
+    static Tensor random(RandomGenerator random, int rows, int count) {
         float[] values = new float[rows * count * 2];
         for (int i = 0; i < values.length; i++) {
             values[i] = 2 * random.nextFloat() - 1;
         }
-        return EngineArrays.create(manager, values, new Shape(rows, count, 2));
+        return new Tensor(new long[] {rows, count, 2}, values);
     }
 }

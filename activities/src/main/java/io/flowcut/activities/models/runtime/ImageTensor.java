@@ -65,6 +65,7 @@ public final class ImageTensor {
         if (rows == height && columns == width) {
             return source;
         }
+        opencv_core.setNumThreads(1);
         int channels = source.length / (rows * columns);
         int method =
                 (long) height * width < (long) rows * columns ? opencv_imgproc.INTER_AREA : opencv_imgproc.INTER_CUBIC;

@@ -35,7 +35,7 @@ final class FeaturePyramid extends ConfiguredLayer {
     NDArray level(Pass pass, List<NDArray> levels, int number, Pointwise next) {
         return takesCoarser(number)
                 ? next.apply(pass, level(pass, levels, number))
-                : maps.get(number).applyWith(pass, next, levels.get(number));
+                : maps.get(number).applyWith(next, levels.get(number));
     }
 
     private boolean takesCoarser(int number) {

@@ -45,7 +45,7 @@ final class HieraBackbone extends ConfiguredLayer {
     /**
      * The features after each stage, the finest first: (H, W, C).
      *
-     * @param image (1, 3, H, W), normalised
+     * @param image (1, 3, S, S), normalised
      */
     List<NDArray> process(Pass pass, NDArray image) {
         List<NDArray> levels = new ArrayList<>();
@@ -54,7 +54,8 @@ final class HieraBackbone extends ConfiguredLayer {
             for (HieraBlock block : stage) {
                 x = pass.apart(x, block::apply);
             }
-            levels.add(x);
+            long side = HieraBlock.sideOf(x);
+            levels.add(x.reshape(side, side, -1));
         }
         return levels;
     }
@@ -65,12 +66,18 @@ final class HieraBackbone extends ConfiguredLayer {
                 .squeeze(0);
         long height = seen.size(1);
         long width = seen.size(2);
-        // Where a token lies in the image, and where in its window.
+        // What comes first says how the sum lies in memory.
+        return pass.view(constant(List.of(height, width), once -> positions(once, height, width)))
+                .add(seen.transpose(1, 2, 0))
+                .reshape(-1, channels);
+    }
+
+    /** Where each token lies in the image, and where in its window. */
+    private NDArray positions(Pass pass, long height, long width) {
         NDArray inImage =
                 CubicCurve.PLAIN.resize(pass, pass.exact(places).squeeze(0).transpose(1, 2, 0), height, width);
         NDArray window = pass.exact(placesInWindow).squeeze(0).transpose(1, 2, 0);
         NDArray inWindows = window.tile(new long[] {height / firstWindow, width / firstWindow, 1});
-        // What comes first says how the sum lies in memory.
-        return inWindows.add(inImage).add(seen.transpose(1, 2, 0));
+        return inWindows.add(inImage);
     }
 }

@@ -1,11 +1,13 @@
 package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.Attention;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
@@ -16,7 +18,7 @@ import java.util.Optional;
  * stage may halve height and width, by pooling what asks.
  */
 final class HieraBlock extends ConfiguredLayer {
-    /** Tokens that go through the two layers at once; the wide numbers between them would fill memory. */
+    /** Tokens that go through the two layers at once on a CPU; the wide numbers between them would fill memory. */
     private static final long TOGETHER = 8192;
 
     private final int out;
@@ -56,75 +58,78 @@ final class HieraBlock extends ConfiguredLayer {
         narrowing = part("mlp.proj_out", new Dense(hidden, out));
     }
 
-    /** (H, W, in) to (H, W, out), or half of H and W. */
+    /** The tokens of a square image, row by row: (tokens, in) to (tokens, out), or a quarter as many. */
     NDArray apply(Pass pass, NDArray tokens) {
+        long side = sideOf(tokens);
         NDArray normal = before.apply(pass, tokens);
-        NDArray kept = shortcut.map(map -> pool(map.applyToMany(pass, normal))).orElse(tokens);
-        NDArray x = kept.add(pass.apart(normal, this::attend));
-        NDArray rows = x.reshape(-1, out);
+        NDArray kept =
+                shortcut.map(map -> pool(map.applyToMany(pass, normal), side)).orElse(tokens);
+        NDArray rows = kept.add(pass.apart(normal, (part, x) -> attend(part, x, side)));
+        if (pass.isOnGpu()) {
+            return rows.addi(feedForward(pass, rows));
+        }
         for (long i = 0; i < rows.size(0); i += TOGETHER) {
-            NDArray some = rows.get(i + ":" + Math.min(rows.size(0), i + TOGETHER));
+            NDArray some = EngineArrays.slice(rows, 0, i, Math.min(rows.size(0), i + TOGETHER));
             some.addi(pass.apart(some, this::feedForward));
         }
-        return rows.reshape(x.getShape());
+        return rows;
+    }
+
+    static long sideOf(NDArray tokens) {
+        return Math.round(Math.sqrt((double) tokens.size(0)));
     }
 
     private NDArray feedForward(Pass pass, NDArray x) {
         return narrowing.applyToMany(pass, Activation.gelu(widening.applyToMany(pass, between.apply(pass, x))));
     }
 
-    private NDArray attend(Pass pass, NDArray x) {
-        long height = x.size(0);
-        long width = x.size(1);
-        long window = windowSide == 0 ? Math.max(height, width) : windowSide;
-        NDArray all = asked.applyToMany(pass, pad(x, window));
-        NDArray queries = pool(all.get(":, :, :" + out));
-        long asking = halves ? window / 2 : window;
-        NDArray seen = Attention.attend(
-                pass,
-                windows(queries, asking),
-                windows(all.get(":, :, " + out + ":" + 2 * out), window),
-                windows(all.get(":, :, " + 2 * out + ":"), window));
-        NDArray image = image(seen, queries.getShape(), asking);
-        return mixed.applyToMany(pass, halves ? cut(image, height / 2, width / 2) : cut(image, height, width));
+    private NDArray attend(Pass pass, NDArray x, long side) {
+        long window = windowSide == 0 ? side : windowSide;
+        long across = (side + window - 1) / window;
+        long padded = across * window;
+        int stride = halves ? 2 : 1;
+        NDArray all = asked.applyToMany(pass, withSide(x, side, padded));
+        NDList projected = halves
+                ? windows(pool(EngineArrays.slice(all, 1, 0, out), padded), across, window / 2)
+                        .addAll(windows(EngineArrays.slice(all, 1, out, 3L * out), across, window))
+                : windows(all, across, window);
+        NDArray seen = Attention.attend(pass, projected.get(0), projected.get(1), projected.get(2));
+        return mixed.applyToMany(pass, withSide(image(seen, across, window / stride), padded / stride, side / stride));
     }
 
-    /** Zeros below and to the right, up to whole windows. */
-    private static NDArray pad(NDArray x, long window) {
-        long below = Math.floorMod(-x.size(0), window);
-        long right = Math.floorMod(-x.size(1), window);
-        return below + right == 0 ? x : x.pad(new Shape(0, 0, 0, right, 0, below), 0);
-    }
-
-    private static NDArray cut(NDArray x, long height, long width) {
-        return x.size(0) == height && x.size(1) == width
-                ? x
-                : x.get(":" + height + ", :" + width).duplicate();
+    /** Adds zeros below and to the right, or cuts off what lies there. */
+    private static NDArray withSide(NDArray x, long side, long wanted) {
+        long more = wanted - side;
+        if (more == 0) {
+            return x;
+        }
+        NDArray image = x.reshape(side, side, -1);
+        return (more > 0 ? image.pad(new Shape(0, 0, 0, more, 0, more), 0) : image.get(":{}, :{}", wanted, wanted))
+                .reshape(wanted * wanted, -1);
     }
 
     /** The largest of four, where the block halves height and width. */
-    private NDArray pool(NDArray x) {
+    private NDArray pool(NDArray x, long side) {
         if (!halves) {
             return x;
         }
-        NDArray rows = x.reshape(x.size(0) / 2, 2, x.size(1), x.size(2));
-        NDArray half = rows.get(":, 0").maximum(rows.get(":, 1")).reshape(x.size(0) / 2, x.size(1) / 2, 2, x.size(2));
-        return half.get(":, :, 0").maximum(half.get(":, :, 1"));
+        NDList rows = EngineArrays.pieces(x.reshape(side / 2, 2, side / 2, 2, out), 1, 1);
+        NDList columns = EngineArrays.pieces(rows.get(0).maximum(rows.get(1)), 3, 1);
+        return columns.get(0).maximum(columns.get(1)).reshape(-1, out);
     }
 
-    /** (H, W, C) to (windows, heads, window * window, C / heads). */
-    private NDArray windows(NDArray x, long window) {
-        long down = x.size(0) / window;
-        long across = x.size(1) / window;
-        return x.reshape(down, window, across, window, heads, out / heads)
-                .transpose(0, 2, 4, 1, 3, 5)
-                .reshape(down * across, heads, window * window, out / heads);
+    /** (tokens, N * C) to N times (windows, heads, window * window, C / heads), for so many windows across the image. */
+    private NDList windows(NDArray x, long across, long window) {
+        NDArray all = x.reshape(across, window, across, window, -1, heads, out / heads)
+                .transpose(4, 0, 2, 5, 1, 3, 6)
+                .reshape(-1, heads, window * window, out / heads);
+        return EngineArrays.pieces(all, 0, across * across);
     }
 
-    /** Back to (H, W, C). */
-    private NDArray image(NDArray windows, Shape shape, long window) {
-        return windows.reshape(shape.get(0) / window, shape.get(1) / window, heads, window, window, out / heads)
+    /** Back to (tokens, C). */
+    private NDArray image(NDArray windows, long across, long window) {
+        return windows.reshape(across, across, heads, window, window, out / heads)
                 .transpose(0, 3, 1, 4, 2, 5)
-                .reshape(shape);
+                .reshape(-1, out);
     }
 }

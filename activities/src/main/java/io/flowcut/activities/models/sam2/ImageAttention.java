@@ -2,10 +2,10 @@ package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Parameter;
+import ai.djl.nn.core.Linear;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.EngineArrays;
-import io.flowcut.activities.models.layers.Pass;
 
 /**
  * Attention between the few tokens of a prompt and the thousands of an image, in either direction. Its four linear maps are
@@ -25,7 +25,11 @@ final class ImageAttention extends ConfiguredLayer {
     private final Projection values = projection("v_proj", width, inner);
     private final Projection output = projection("o_proj", inner, width);
 
-    private record Projection(Parameter weight, Parameter bias) {}
+    private record Projection(Parameter weight, Parameter bias) {
+        NDArray apply(NDArray tokens) {
+            return Linear.linear(tokens, weight.getArray(), bias.getArray()).singletonOrThrow();
+        }
+    }
 
     ImageAttention(JsonNode config) {
         super(config);
@@ -38,69 +42,64 @@ final class ImageAttention extends ConfiguredLayer {
     /**
      * The prompts look at the image.
      *
-     * @param tokens (N, T, C)
-     * @param placed (N, P, C), or (1, P, C) when all prompts look at the same: the image with its places
-     * @param image the same without places
-     * @return (N, T, C)
+     * @param tokens (N * T, C)
+     * @param placed (N, C, P), or (1, C, P) when all prompts look at the same: the image with its places
+     * @param image the same without places, as (N or 1, P, C)
+     * @return (N * T, C)
      */
-    NDArray look(Pass pass, NDArray tokens, NDArray placed, NDArray image) {
-        NDArray asked = heads(pass, tokens, queries);
-        // What the keys' shift adds is the same for all of the image, so it changes nothing.
-        NDArray shares = compare(asked.matMul(split(pass, keys)), placed).softmax(3);
-        NDArray seen = meet(shares, image);
-        NDArray mapped = seen.matMul(split(pass, values).swapAxes(1, 2)).add(shift(pass, values));
-        return mapped.matMul(outward(pass)).sum(new int[] {1}).add(pass.exact(output.bias));
+    NDArray look(NDArray tokens, NDArray placed, NDArray image) {
+        // What the keys' bias adds is the same for all of the image, so it changes nothing.
+        NDArray shares = compare(heads(tokens, queries), keys, placed).softmax(2);
+        NDArray seen = shares.batchMatMul(image).reshape(-1, heads, width).swapAxes(0, 1);
+        NDArray inward = constant(
+                "inward",
+                pass -> pass.exact(values.weight).reshape(heads, each, width).swapAxes(1, 2));
+        return output.apply(
+                seen.batchMatMul(inward).swapAxes(0, 1).reshape(-1, inner).addi(values.bias.getArray()));
     }
 
     /**
      * The image looks at the prompts.
      *
-     * @param tokens (N, T, C) with their places
+     * @param tokens (N * T, C) with their places
      * @param plain the same without places
-     * @param placed (N, P, C) or (1, P, C), the image with its places
+     * @param placed (N or 1, C, P), the image with its places
      * @return (N, P, C)
      */
-    NDArray spread(Pass pass, NDArray tokens, NDArray plain, NDArray placed) {
-        NDArray offered = heads(pass, tokens, keys);
-        NDArray always = EngineArrays.scale(offered.matMul(shift(pass, queries).swapAxes(1, 2)), factor);
-        NDArray compared = compare(offered.matMul(split(pass, queries)), placed);
-        NDArray shares = compared.add(always).softmax(2);
-        NDArray given = heads(pass, plain, values).matMul(outward(pass));
-        long rows = shares.size(1) * shares.size(2);
-        return shares.reshape(shares.size(0), rows, shares.size(3))
+    NDArray spread(long prompts, NDArray tokens, NDArray plain, NDArray placed) {
+        long pixels = placed.size(2);
+        NDArray offered = heads(tokens, keys);
+        NDArray always =
+                offered.batchMatMul(scaled(queries.bias)).swapAxes(0, 1).reshape(prompts, -1, heads, 1);
+        NDArray shares = compare(offered, queries, placed)
+                .reshape(prompts, -1, heads, pixels)
+                .addi(always)
+                .softmax(1);
+        NDArray outward = constant(
+                "outward",
+                pass -> pass.exact(output.weight).reshape(width, heads, each).transpose(1, 2, 0));
+        NDArray given = heads(plain, values).batchMatMul(outward).swapAxes(0, 1).reshape(prompts, -1, width);
+        return shares.reshape(prompts, -1, pixels)
                 .swapAxes(1, 2)
-                .matMul(given.reshape(shares.size(0), rows, width))
-                .add(pass.exact(output.bias));
+                .batchMatMul(given)
+                .addi(output.bias.getArray());
     }
 
-    /** (heads, C / heads, width): what each head does. */
-    private NDArray split(Pass pass, Projection map) {
-        return pass.exact(map.weight).reshape(heads, each, width);
+    /** (N * T, C) to (heads, N * T, channels of a head). */
+    private NDArray heads(NDArray tokens, Projection map) {
+        return map.apply(tokens).reshape(-1, heads, each).swapAxes(0, 1);
     }
 
-    private NDArray shift(Pass pass, Projection map) {
-        return pass.exact(map.bias).reshape(heads, 1, each);
+    /** The products of such heads with what a map would make of images (N or 1, C, P): a row of P for each token and head of an image. */
+    private NDArray compare(NDArray tokens, Projection ofImage, NDArray images) {
+        return tokens.batchMatMul(scaled(ofImage.weight))
+                .swapAxes(0, 1)
+                .reshape(images.size(0), -1, width)
+                .batchMatMul(images);
     }
 
-    /** (heads, C / heads, width): the way back to all channels. */
-    private NDArray outward(Pass pass) {
-        return pass.exact(output.weight).reshape(width, heads, each).transpose(1, 2, 0);
-    }
-
-    /** (N, T, width) to (N, heads, T, C / heads). */
-    private NDArray heads(Pass pass, NDArray tokens, Projection map) {
-        return tokens.expandDims(1).matMul(split(pass, map).swapAxes(1, 2)).add(shift(pass, map));
-    }
-
-    /** (N, heads, T, C) and (N or 1, P, C) to (N, heads, T, P). */
-    private NDArray compare(NDArray tokens, NDArray image) {
-        NDArray rows = EngineArrays.scale(tokens, factor).reshape(image.size(0), -1, width);
-        return rows.matMul(image.swapAxes(1, 2)).reshape(tokens.size(0), tokens.size(1), tokens.size(2), -1);
-    }
-
-    /** (N, heads, T, P) and (N or 1, P, C) to (N, heads, T, C). */
-    private NDArray meet(NDArray shares, NDArray image) {
-        NDArray rows = shares.reshape(image.size(0), -1, shares.size(3));
-        return rows.matMul(image).reshape(shares.size(0), shares.size(1), shares.size(2), width);
+    /** A weight or a bias for each head, times the factor of the products. */
+    private NDArray scaled(Parameter weight) {
+        return constant(weight, pass -> EngineArrays.scale(pass.exact(weight).reshape(heads, each, -1), factor));
     }
 }

@@ -1,14 +1,18 @@
 package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDManager;
 import io.flowcut.activities.models.layers.Pass;
-import io.flowcut.activities.models.layers.Tensor;
 
 /** An image as the network sees it. */
-public record ImageEmbedding(Tensor coarse, Tensor middle, Tensor fine) {
+public final class ImageEmbedding extends DeviceArrays {
+
+    ImageEmbedding(NDManager network, Features image) {
+        super(network, image.coarse(), image.middle(), image.fine());
+    }
 
     /**
-     * The same in the engine's memory. Pixels are in the order of {@link Quarters}.
+     * The same within one pass. Pixels are in the order of {@link Quarters}.
      *
      * @param coarse (tokens, channels), one token for 16x16 pixels
      * @param middle (4 tokens, fewer channels)
@@ -26,6 +30,6 @@ public record ImageEmbedding(Tensor coarse, Tensor middle, Tensor fine) {
     }
 
     Features in(Pass pass) {
-        return new Features(pass.constant(coarse), pass.constant(middle), pass.constant(fine));
+        return new Features(view(pass, 0), view(pass, 1), view(pass, 2));
     }
 }

@@ -8,6 +8,7 @@ import ai.djl.nn.Parameter;
 import ai.djl.nn.core.Linear;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
@@ -69,39 +70,36 @@ final class MaskDecoder extends ConfiguredLayer {
     Drawn process(Pass pass, Features image, NDArray places, NDArray prompts, NDArray known, boolean single) {
         int first = single ? 0 : 1;
         int end = single ? 1 : count;
-        NDArray own = NDArrays.concat(new NDList(pass.exact(object), pass.exact(score), pass.exact(masks)));
+        NDArray own = pass.concat(List.of(object.getArray(), score.getArray(), masks.getArray()));
         NDArray tokens =
-                own.expandDims(0).broadcast(prompts.size(0), own.size(0), width).concat(prompts, 1);
+                own.broadcast(prompts.size(0), BEFORE_MASKS + count, width).concat(prompts, 1);
         Both both = transformer.process(pass, new Both(tokens, known.add(image.coarse())), places);
+        NDList each = EngineArrays.pieces(both.tokens().reshape(prompts.size(0), -1), 1, width);
         NDList drawn = new NDList();
         for (int i = first; i < end; i++) {
-            drawn.add(hypernetworks.get(i).apply(pass, token(both, BEFORE_MASKS + i)));
+            drawn.add(hypernetworks.get(i).apply(pass, each.get(BEFORE_MASKS + i)));
         }
         NDArray pixels = pass.apart(both.image(), (part, x) -> refine(part, x, image));
         return new Drawn(
-                NDArrays.stack(drawn, 1).matMul(pixels.swapAxes(1, 2)),
-                Activation.sigmoid(scores.apply(pass, token(both, 1))).get(":, {}:{}", first, end),
-                objectScore.apply(pass, token(both, 0)),
-                both.tokens().get(":, {}:{}", BEFORE_MASKS + first, BEFORE_MASKS + end));
-    }
-
-    private static NDArray token(Both both, int number) {
-        return both.tokens().get(":, " + number);
+                NDArrays.stack(drawn, 1).batchMatMul(pixels.swapAxes(1, 2)),
+                EngineArrays.slice(Activation.sigmoid(scores.apply(pass, each.get(1))), 1, first, end),
+                objectScore.apply(pass, each.get(0)),
+                EngineArrays.slice(both.tokens(), 1, BEFORE_MASKS + first, BEFORE_MASKS + end));
     }
 
     /** (N, tokens, C) to (N, 16 * tokens, C / 8). */
     private NDArray refine(Pass pass, NDArray coarse, Features image) {
-        NDArray x = unfold(pass, coarse, toMiddle, toMiddleShift).addi(image.middle());
+        NDArray x = unfold(coarse, toMiddle, toMiddleShift).addi(image.middle());
         x = Activation.gelu(normal.apply(pass, x));
-        return Activation.gelu(unfold(pass, x, toFine, toFineShift).addi(image.fine()));
+        return Activation.gelu(unfold(x, toFine, toFineShift).addi(image.fine()));
     }
 
     /** A transposed convolution that makes four pixels of one: (N, pixels, in) to (N, 4 * pixels, out). */
-    private static NDArray unfold(Pass pass, NDArray pixels, Parameter weight, Parameter bias) {
-        NDArray kernel = pass.weight(weight);
-        long out = kernel.size(1);
-        NDArray matrix = kernel.transpose(2, 3, 1, 0).reshape(4 * out, kernel.size(0));
-        NDArray shift = pass.weight(bias).tile(4);
+    private NDArray unfold(NDArray pixels, Parameter weight, Parameter bias) {
+        long out = bias.getArray().size();
+        NDArray matrix = constant(
+                weight, pass -> pass.exact(weight).transpose(2, 3, 1, 0).reshape(4 * out, -1));
+        NDArray shift = constant(bias, pass -> pass.exact(bias).tile(4));
         return Linear.linear(pixels, matrix, shift).singletonOrThrow().reshape(pixels.size(0), -1, out);
     }
 }

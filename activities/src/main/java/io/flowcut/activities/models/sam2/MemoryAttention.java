@@ -12,6 +12,8 @@ import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.sam2.ImageEmbedding.Features;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Lets the tokens of an image look at what is remembered of an object, so that they show where it is (Ravi et al. 2024). */
@@ -24,16 +26,21 @@ final class MemoryAttention extends ConfiguredLayer {
     private final List<Block> blocks = parts("layers.", size("memory_attention_num_layers"), i -> new Block());
     private final LayerNormalization last = part("layer_norm", new LayerNormalization(width));
 
-    /** Turns each pair of channels by an angle. All first ones come out before all second ones, which changes no product of two. */
-    private record Turn(NDArray cos, NDArray sin) {
-        static Turn by(NDArray angles) {
-            return new Turn(angles.cos(), angles.sin());
+    /**
+     * Turns each pair of channels by an angle, as a product of complex numbers.
+     *
+     * @param factors (tokens, pairs), complex
+     */
+    private record Turn(NDArray factors) {
+        /** The real and imaginary parts of the factors for these angles. */
+        static NDArray parts(NDArray angles) {
+            return angles.cos().stack(angles.sin(), 2);
         }
 
+        /** (tokens, C) to (1, 1, tokens, C). */
         NDArray apply(NDArray tokens) {
-            NDArray first = tokens.get(":, 0::2");
-            NDArray second = tokens.get(":, 1::2");
-            return first.mul(cos).subi(second.mul(sin)).concat(second.mul(cos).addi(first.mul(sin)), 1);
+            long count = factors.size(0);
+            return tokens.reshape(count, -1, 2).complex().mul(factors).real().reshape(1, 1, count, -1);
         }
     }
 
@@ -61,12 +68,13 @@ final class MemoryAttention extends ConfiguredLayer {
             NDArray asked = turn.apply(queries.applyToMany(pass, tokens));
             NDArray compared = pass.apart(seen.keys(), (part, x) -> seen.turn().apply(keys.applyToMany(part, x)));
             // Shares add up to 1, so values may be mixed before they are widened, for a quarter of the work.
-            NDArray mixed = Attention.attend(pass, oneHead(asked), oneHead(compared), oneHead(seen.values()));
-            return output.applyToMany(pass, values.applyToMany(pass, mixed.squeeze(new int[] {0, 1})));
+            NDArray mixed = Attention.attend(pass, asked, compared, oneHead(seen.values()));
+            return output.applyToMany(
+                    pass, values.applyToMany(pass, mixed.reshape(turn.factors().size(0), -1)));
         }
 
         private static NDArray oneHead(NDArray tokens) {
-            return tokens.reshape(new Shape(1, 1).addAll(tokens.getShape()));
+            return tokens.reshape(1, 1, tokens.size(0), -1);
         }
     }
 
@@ -96,12 +104,19 @@ final class MemoryAttention extends ConfiguredLayer {
      * @param keys the values, and when and where each was seen
      */
     NDArray process(Pass pass, Features image, NDArray keys, NDArray values, int images) {
-        NDArray angles = SineEncoding.turns(pass, image.side(), width);
-        NDArray placed = angles.tile(new long[] {images, 1});
-        NDArray unplaced = pass.manager().zeros(new Shape(keys.size(0) - placed.size(0), width / 2));
-        Turn turn = Turn.by(angles);
-        Seen seen = new Seen(keys, values, Turn.by(placed.concat(unplaced)));
-        NDArray x = image.coarse().add(EngineArrays.scale(SineEncoding.places(pass, image.side(), width), PLACES));
+        int side = image.side();
+        NDArray placed = constant(List.of("turns", side), once -> Turn.parts(SineEncoding.turns(once, side, width)));
+        long unplaced = keys.size(0) - images * placed.size(0);
+        List<NDArray> ofMemory = new ArrayList<>(Collections.nCopies(images, placed));
+        ofMemory.add(constant(
+                List.of("unturned", unplaced),
+                once -> Turn.parts(once.manager().zeros(new Shape(unplaced, width / 2)))));
+        Turn turn = new Turn(pass.view(placed).complex());
+        Seen seen = new Seen(keys, values, new Turn(pass.concat(ofMemory).complex()));
+        NDArray x = image.coarse()
+                .add(constant(
+                        List.of("places", side),
+                        once -> EngineArrays.scale(SineEncoding.places(once, side, width), PLACES)));
         for (Block block : blocks) {
             x = pass.apart(x, (part, tokens) -> block.apply(part, tokens, turn, seen));
         }

@@ -7,6 +7,7 @@ import ai.djl.nn.Parameter;
 import ai.djl.nn.convolutional.Conv2d;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers.Convolution;
 import io.flowcut.activities.models.layers.Layers.Dense;
@@ -65,11 +66,11 @@ final class MemoryEncoder extends ConfiguredLayer {
             Shape one = new Shape(1, 1);
             Shape padding = new Shape(side / 2, side / 2);
             NDArray planes = x.transpose(0, 3, 1, 2);
-            NDArray mixed = Conv2d.conv2d(planes, pass.weight(kernel), pass.weight(bias), one, padding, one, width)
+            NDArray mixed = Conv2d.conv2d(planes, pass.operand(kernel), pass.operand(bias), one, padding, one, width)
                     .singletonOrThrow()
                     .transpose(0, 2, 3, 1);
             NDArray wide = Activation.gelu(widening.applyToMany(pass, normal.apply(pass, mixed)));
-            return narrowing.applyToMany(pass, wide).mul(pass.weight(scale)).addi(x);
+            return narrowing.applyToMany(pass, wide).mul(pass.operand(scale)).addi(x);
         }
     }
 
@@ -78,8 +79,10 @@ final class MemoryEncoder extends ConfiguredLayer {
      * @param mask (1, H, W, 1) at the size of the image, from 0 to 1
      */
     NDArray process(Pass pass, NDArray image, NDArray mask) {
-        NDArray x = mask.mul((float) config.path("sigmoid_scale_for_mem_enc").asDouble())
-                .add((float) config.path("sigmoid_bias_for_mem_enc").asDouble());
+        NDArray scaled = EngineArrays.scale(
+                mask, config.path("sigmoid_scale_for_mem_enc").asDouble());
+        NDArray x = EngineArrays.shift(
+                scaled, config.path("sigmoid_bias_for_mem_enc").asDouble());
         for (Halving halving : halvings) {
             x = pass.apart(x, halving::apply);
         }

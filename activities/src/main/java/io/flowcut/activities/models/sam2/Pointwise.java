@@ -19,17 +19,19 @@ final class Pointwise extends Layer {
     }
 
     NDArray apply(Pass pass, NDArray input) {
-        return Linear.linear(input, matrix(pass), pass.weight(bias)).singletonOrThrow();
+        return Linear.linear(input, matrix(), pass.operand(bias)).singletonOrThrow();
     }
 
     /** This map and then another one, as the one map that they are together. */
-    NDArray applyWith(Pass pass, Pointwise next, NDArray input) {
-        NDArray both = next.matrix(pass).matMul(matrix(pass));
-        NDArray shift = next.apply(pass, pass.weight(bias).reshape(1, out)).reshape(next.out);
+    NDArray applyWith(Pointwise next, NDArray input) {
+        NDArray both = constant(next.weight, pass -> pass.view(next.matrix()).matMul(matrix()));
+        NDArray shift = constant(
+                next.bias,
+                pass -> next.apply(pass, pass.exact(bias).reshape(1, out)).reshape(next.out));
         return Linear.linear(input, both, shift).singletonOrThrow();
     }
 
-    private NDArray matrix(Pass pass) {
-        return pass.weight(weight).reshape(out, -1);
+    private NDArray matrix() {
+        return constant(weight, pass -> pass.exact(weight).reshape(out, -1));
     }
 }

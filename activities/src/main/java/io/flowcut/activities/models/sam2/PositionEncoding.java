@@ -4,7 +4,6 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Parameter;
 import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
-import io.flowcut.activities.models.layers.Pass;
 
 /** Places as waves of random directions and lengths (Tancik et al. 2020). */
 final class PositionEncoding extends Layer {
@@ -15,26 +14,29 @@ final class PositionEncoding extends Layer {
     }
 
     /**
-     * @param points x and y of each, from 0 to 1 over the image
+     * @param points (points, 2): x and y of each, {@link #centred}
      * @return (points, channels)
      */
-    NDArray apply(Pass pass, float[] points) {
-        float[] centred = new float[points.length];
-        for (int i = 0; i < points.length; i++) {
-            centred[i] = 2 * points[i] - 1;
-        }
-        NDArray angles =
-                EngineArrays.scale(pass.constant(centred, points.length / 2, 2).matMul(pass.exact(waves)), 2 * Math.PI);
+    NDArray apply(NDArray points) {
+        NDArray angles = EngineArrays.scale(points.matMul(waves.getArray()), 2 * Math.PI);
         return angles.sin().concat(angles.cos(), 1);
     }
 
-    /** Encodes the middles of the tokens of an image, row by row. */
-    NDArray grid(Pass pass, int side) {
-        float[] points = new float[2 * side * side];
-        for (int i = 0; i < side * side; i++) {
-            points[2 * i] = (i % side + 0.5f) / side;
-            points[2 * i + 1] = (i / side + 0.5f) / side;
-        }
-        return apply(pass, points);
+    /** The middle of a row or a column, from -1 to 1 over an image of this side. */
+    static float centred(float index, int side) {
+        return 2 * ((index + 0.5f) / side) - 1;
+    }
+
+    /** Encodes the middles of the tokens of an image, row by row. It is a {@link #constant}. */
+    NDArray grid(int side) {
+        return constant(side, pass -> {
+            float[] points = new float[2 * side * side];
+            for (int i = 0; i < side * side; i++) {
+                int row = i / side;
+                points[2 * i] = centred(i % side, side);
+                points[2 * i + 1] = centred(row, side);
+            }
+            return apply(pass.constant(points, (long) side * side, 2));
+        });
     }
 }

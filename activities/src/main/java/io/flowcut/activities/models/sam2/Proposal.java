@@ -20,6 +20,11 @@ public record Proposal(float[] logits, float score, float presence, float[] poin
 
     /** The pixels whose logits are above a threshold, at the size of the logits. With 0, that is the object. */
     public Rle above(float threshold) {
-        return Rle.encode(BinaryMask.where(side(), side(), pixel -> logits[pixel] > threshold));
+        return Rle.encode(BinaryMask.above(logits, threshold, side(), side()));
+    }
+
+    /** The number of those pixels. */
+    public int countAbove(float threshold) {
+        return BinaryMask.above(logits, threshold, side(), side()).area();
     }
 }

@@ -24,10 +24,10 @@ final class Quarters {
                 .reshape(-1, pixels.size(2));
     }
 
-    /** (N, C, tokens * 16), where the tokens are a square of this side, to (N * C, 4 * side * 4 * side) row by row. */
+    /** (N, C, tokens * 16), where the tokens are a square of this side, to (N, C, 4 * side * 4 * side) row by row. */
     static NDArray undo(NDArray pixels, long side) {
         return pixels.reshape(-1, side, side, 2, 2, 2, 2)
                 .transpose(0, 1, 3, 5, 2, 4, 6)
-                .reshape(-1, 16 * side * side);
+                .reshape(pixels.getShape());
     }
 }

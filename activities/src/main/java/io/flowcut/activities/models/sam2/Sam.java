@@ -6,11 +6,15 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
+import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.nn.Activation;
 import ai.djl.nn.Parameter;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import com.google.common.primitives.Floats;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.EngineArrays;
@@ -25,9 +29,10 @@ import io.flowcut.activities.models.sam2.MaskDecoder.Drawn;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.ByteBuffer;
+import java.nio.FloatBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -84,13 +89,32 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
     private final Parameter ages =
             pretrained("memory_temporal_positional_encoding", size("num_maskmem"), 1, 1, remembered);
 
-    /**
-     * What the network remembers of an object in one image.
-     *
-     * @param tokens (tokens, channels): what lies where, and whether it is the object
-     * @param pointer what the object is as a whole
-     */
-    public record Memory(Tensor tokens, float[] pointer) {}
+    /** What the network remembers of an object in one image. */
+    public static final class Memory extends DeviceArrays {
+        private Memory(NDManager network, NDArray tokens, NDArray pointer) {
+            super(network, tokens, pointer);
+        }
+
+        /** (tokens, channels): what lies where, and whether it is the object. */
+        private NDArray tokens(Pass pass) {
+            return view(pass, 0);
+        }
+
+        /** What the object is as a whole, cut into tokens of the same channels. */
+        private NDArray pointer(Pass pass) {
+            return view(pass, 1);
+        }
+    }
+
+    /** Which masks of a prompt are read back. */
+    private enum Masks {
+        /** The one for a prompt that leaves nothing open. */
+        SINGLE,
+        /** The three for any other prompt. */
+        ALL,
+        /** That of these three with the highest predicted IoU. */
+        BEST
+    }
 
     private Sam(JsonNode config, NDManager manager, Function<NDManager, Pass> passes) {
         super(config);
@@ -129,31 +153,71 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         return side() == 512 ? 672 : side();
     }
 
+    /** @param image (1, 3, S, S), normalised already */
+    ImageEmbedding see(Tensor image) {
+        return see(pass -> pass.constant(image));
+    }
+
     /**
-     * Looks at an image, which takes far longer than to draw masks in it.
+     * Encodes an image, which takes far longer than to find masks in it. The caller closes the result.
      *
-     * @param image (1, 3, S, S) with a multiple of 32 for S, less the mean and divided by the deviation of ImageNet
+     * @param image a square whose side is a multiple of 32
+     * @param input how the device is to normalise it
      */
-    public ImageEmbedding see(Tensor image) {
-        int length = image.length(image.shape().length - 1);
-        boolean fits = length % (2 * TOKEN) == 0 && Arrays.equals(image.shape(), new long[] {1, 3, length, length});
-        checkArgument(fits, "an image of the shape %s", image);
-        return compute(pass -> {
-            List<NDArray> levels = backbone.process(pass, pass.constant(image));
-            return new ImageEmbedding(
-                    EngineArrays.tensor(pyramid.level(pass, levels, 2).reshape(-1, width)),
-                    EngineArrays.tensor(Quarters.once(pyramid.level(pass, levels, 1, decoder.middle))),
-                    EngineArrays.tensor(Quarters.twice(pyramid.level(pass, levels, 0, decoder.fine))));
+    public ImageEmbedding see(RgbImage image, ModelCard.Input input) {
+        return see(pass -> {
+            NDArray mean = constant(input.mean(), once -> once.constant(Floats.toArray(input.mean()), 3));
+            NDArray deviation = constant(input.std(), once -> once.constant(Floats.toArray(input.std()), 3));
+            NDArray levels = pass.manager()
+                    .create(
+                            ByteBuffer.wrap(image.pixels()),
+                            new Shape(1, image.height(), image.width(), 3),
+                            DataType.UINT8);
+            return levels.div(EngineArrays.number(pass.manager(), 255))
+                    .subi(mean)
+                    .divi(deviation)
+                    .transpose(0, 3, 1, 2);
         });
+    }
+
+    private ImageEmbedding see(Function<Pass, NDArray> upload) {
+        return compute(pass -> {
+            NDArray image = upload.apply(pass);
+            long side = image.getShape().tail();
+            checkArgument(
+                    side % (2 * TOKEN) == 0 && image.getShape().equals(new Shape(1, 3, side, side)),
+                    "an image of the shape %s",
+                    image.getShape());
+            List<NDArray> levels = backbone.process(pass, image);
+            return new ImageEmbedding(
+                    manager,
+                    new Features(
+                            pyramid.level(pass, levels, 2).reshape(-1, width),
+                            Quarters.once(pyramid.level(pass, levels, 1, decoder.middle)),
+                            Quarters.twice(pyramid.level(pass, levels, 0, decoder.fine))));
+        });
+    }
+
+    /** Works with an image that no later call needs. */
+    public <T> T with(RgbImage image, ModelCard.Input input, Function<ImageEmbedding, T> work) {
+        try (ImageEmbedding seen = see(image, input)) {
+            return work.apply(seen);
+        }
     }
 
     /** What a prompt may mean in an image. */
     public List<Proposal> propose(ImageEmbedding seen, Prompt prompt) {
-        return compute(pass -> draw(pass, withoutMemory(pass, seen), List.of(prompt), false));
+        return propose(seen, List.of(prompt)).get(0);
+    }
+
+    /** The same for a batch of prompts with the same number of points. */
+    public List<List<Proposal>> propose(ImageEmbedding seen, List<Prompt> batch) {
+        List<Proposal> all = compute(pass -> draw(pass, withoutMemory(pass, seen), batch, Masks.ALL));
+        return Lists.partition(all, all.size() / batch.size());
     }
 
     /**
-     * The objects of prompts that leave nothing open, as boxes do. The embedding goes to the device once for all of them.
+     * The objects of prompts that leave nothing open, as boxes do.
      *
      * @param prompt gives each item the same number of points
      * @param keep takes from the object of an item what is needed of it, so that the logits of a crowd need not be in memory together
@@ -168,7 +232,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
             Features image = withoutMemory(whole, seen);
             return batch.run(items, slice -> {
                 List<Prompt> asked = slice.stream().map(prompt).toList();
-                List<Proposal> objects = compute(pass -> draw(pass, image, asked, true));
+                List<Proposal> objects = compute(pass -> draw(pass, image, asked, Masks.SINGLE));
                 return Streams.zip(slice.stream(), objects.stream(), keep).toList();
             });
         });
@@ -176,32 +240,37 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
 
     /** The object of one such prompt. */
     public Proposal segment(ImageEmbedding seen, Prompt prompt) {
-        return compute(pass ->
-                draw(pass, withoutMemory(pass, seen), List.of(prompt), true).get(0));
+        return compute(pass -> draw(pass, withoutMemory(pass, seen), List.of(prompt), Masks.SINGLE)
+                .get(0));
     }
 
-    /** Remembers an object as it is in an image. */
+    /** Remembers an object as it is in an image. The caller closes the result. */
     public Memory remember(ImageEmbedding seen, Proposal object) {
         return compute(pass -> {
             long side = 4L * object.side();
-            NDArray logits = pass.constant(object.logits(), 1, 1, side / 4, side / 4);
-            NDArray mask = Activation.sigmoid(Layers.scale(logits, new Shape(side, side)))
+            NDList given = EngineArrays.createAll(
+                    pass.manager(),
+                    List.of(
+                            new Tensor(new long[] {1, 1, side / 4, side / 4}, object.logits()),
+                            new Tensor(new long[] {width / remembered, remembered}, object.pointer())));
+            NDArray mask = Activation.sigmoid(Layers.scale(given.get(0), new Shape(side, side)))
                     .reshape(1, side, side, 1);
-            NDArray tokens = memories.process(pass, pass.constant(seen.coarse()), mask);
-            return new Memory(EngineArrays.tensor(tokens), object.pointer());
+            NDArray tokens = memories.process(pass, seen.in(pass).coarse(), mask);
+            return new Memory(manager, tokens, given.get(1).duplicate());
         });
     }
 
     /**
-     * Where an object may be in an image.
+     * Where an object most likely is in an image.
      *
      * @param shown of the image that says which object is meant
      * @param recent of the images that it was followed through, the nearest first
      * @param earlier the pointers of the images before these
      */
-    public List<Proposal> follow(ImageEmbedding seen, Memory shown, List<Memory> recent, List<float[]> earlier) {
-        return compute(pass ->
-                draw(pass, withMemory(pass, seen.in(pass), shown, recent, earlier), List.of(Prompt.NONE), false));
+    public Proposal follow(ImageEmbedding seen, Memory shown, List<Memory> recent, List<float[]> earlier) {
+        return compute(pass -> draw(
+                        pass, withMemory(pass, seen.in(pass), shown, recent, earlier), List.of(Prompt.NONE), Masks.BEST)
+                .get(0));
     }
 
     private Features withoutMemory(Pass pass, ImageEmbedding seen) {
@@ -212,41 +281,71 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
     private Features withMemory(Pass pass, Features image, Memory shown, List<Memory> recent, List<float[]> earlier) {
         NDList values = new NDList();
         NDList marks = new NDList();
-        NDArray where = SineEncoding.places(pass, image.side(), remembered);
         List<Memory> images = Stream.concat(Stream.of(shown), recent.stream()).toList();
         for (int age = 0; age < images.size(); age++) {
-            values.add(pass.constant(images.get(age).tokens()));
-            marks.add(where.add(pass.exact(ages).get(age - 1).squeeze(0)));
+            values.add(images.get(age).tokens(pass));
+            marks.add(placesAndAge(image.side(), age));
         }
-        List<float[]> objects = Stream.concat(images.stream().map(Memory::pointer), earlier.stream())
-                .toList();
-        for (int age = 0; age < objects.size(); age++) {
-            NDArray when = pointerAges.apply(pass, SineEncoding.time(pass, age / (double) oldestPointer, width));
-            values.add(pass.constant(objects.get(age), width / remembered, remembered));
-            marks.add(when.broadcast(width / remembered, remembered));
+        images.forEach(memory -> values.add(memory.pointer(pass)));
+        if (!earlier.isEmpty()) {
+            values.add(pass.constant(
+                    Floats.concat(earlier.toArray(float[][]::new)),
+                    (long) earlier.size() * width / remembered,
+                    remembered));
+        }
+        for (int age = 0; age < images.size() + earlier.size(); age++) {
+            marks.add(pointerAge(age));
         }
         NDArray all = NDArrays.concat(values);
-        NDArray keys = all.add(NDArrays.concat(marks));
+        NDArray keys = all.add(pass.concat(marks));
         return image.withCoarse(attention.process(pass, image, keys, all, images.size()));
     }
 
+    private NDArray placesAndAge(int side, int age) {
+        return constant(
+                List.of("memory", side, age),
+                pass -> SineEncoding.places(pass, side, remembered)
+                        .add(pass.exact(ages).get(age - 1).squeeze(0)));
+    }
+
+    private NDArray pointerAge(int age) {
+        return constant(
+                List.of("pointer", age),
+                pass -> pointerAges
+                        .apply(pass, SineEncoding.time(pass, age / (double) oldestPointer, width))
+                        .broadcast(width / remembered, remembered));
+    }
+
     /** The proposals of each prompt in turn. The prompts have the same number of points. */
-    private List<Proposal> draw(Pass pass, Features image, List<Prompt> asked, boolean single) {
+    private List<Proposal> draw(Pass pass, Features image, List<Prompt> asked, Masks wanted) {
         int side = image.side();
-        NDList tokens = new NDList();
-        asked.forEach(prompt -> tokens.add(prompts.tokens(pass, prompt, TOKEN * side)));
         Drawn drawn = decoder.process(
-                pass, image, places.grid(pass, side), NDArrays.concat(tokens), prompts.noMask(pass), single);
-        // Each copy from a GPU waits for it, so there is one for all masks.
-        Tensor masks = EngineArrays.tensor(Quarters.undo(drawn.masks(), side));
-        Tensor objects =
-                EngineArrays.tensor(pointers.apply(pass, drawn.tokens()).reshape(masks.length(0), -1));
-        float[] scores = drawn.scores().toFloatArray();
-        float[] presence = drawn.objectScores().toFloatArray();
+                pass,
+                image,
+                places.grid(side),
+                prompts.tokens(pass, asked, TOKEN * side),
+                prompts.noMask(pass),
+                wanted == Masks.SINGLE);
+        // Each copy from a GPU waits for it, so all that is known of a mask goes into one row.
+        NDArray scores = drawn.scores().expandDims(2);
+        NDArray rows = NDArrays.concat(
+                new NDList(
+                        Quarters.undo(drawn.masks(), side),
+                        pointers.apply(pass, drawn.tokens()),
+                        scores,
+                        drawn.objectScores().expandDims(2).broadcast(scores.getShape())),
+                2);
+        int length = (int) rows.size(2);
+        if (wanted == Masks.BEST) {
+            rows = rows.gather(scores.argMax(1).expandDims(1).broadcast(asked.size(), 1, length), 1);
+        }
+        FloatBuffer values = rows.toByteBuffer(/* tryDirect= */ true).asFloatBuffer();
         List<Proposal> proposals = new ArrayList<>();
-        for (int i = 0, each = scores.length / asked.size(); i < scores.length; i++) {
-            float[] pointer = objects.item(i).values();
-            proposals.add(new Proposal(masks.item(i).values(), scores[i], presence[i / each], pointer));
+        while (values.hasRemaining()) {
+            float[] logits = new float[length - width - 2];
+            float[] pointer = new float[width];
+            values.get(logits).get(pointer);
+            proposals.add(new Proposal(logits, /* score= */ values.get(), /* presence= */ values.get(), pointer));
         }
         return proposals;
     }

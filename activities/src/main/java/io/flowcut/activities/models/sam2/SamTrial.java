@@ -4,12 +4,9 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.architecture.Texture;
-import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.IntPredicate;
 
@@ -28,11 +25,14 @@ final class SamTrial {
                 Arrays.fill(image.pixels(), 3 * i, 3 * i + 3, (byte) (i % 3 == 0 ? 250 : 240));
             }
         }
-        Tensor input = new ImageTensor(trial.model().card().input()).of(List.of(image), side, side);
+
         Prompt centre = Prompt.point(side / 2f, side / 2f);
         Rle expected = Rle.encode(disc(side / 4));
         double iou = 0;
-        for (Proposal proposal : trial.model().run("an image", sam -> sam.propose(sam.see(input), centre))) {
+        for (Proposal proposal : trial.model()
+                .run(
+                        "an image",
+                        sam -> sam.with(image, trial.model().card().input(), seen -> sam.propose(seen, centre)))) {
             iou = Math.max(iou, proposal.above(0).iou(expected));
         }
         String text = String.format(Locale.ROOT, "an IoU of %.2f with a disc of which it is shown the centre", iou);

@@ -9,6 +9,7 @@ import io.flowcut.activities.models.layers.Layers.Dense;
 import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.Pass;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Lets a prompt and the image learn of each other, in turns (Kirillov et al. 2023, appendix A). */
 final class TwoWayTransformer extends ConfiguredLayer {
@@ -20,7 +21,7 @@ final class TwoWayTransformer extends ConfiguredLayer {
     /**
      * What the prompts and the image know.
      *
-     * @param tokens (N, T, C)
+     * @param tokens (N, T, C); between the blocks (N * T, C), for which a linear layer is one kernel
      * @param image (N, P, C), or (1, P, C) as long as it is the same for all prompts
      */
     record Both(NDArray tokens, NDArray image) {}
@@ -45,34 +46,41 @@ final class TwoWayTransformer extends ConfiguredLayer {
         private final LayerNormalization afterSpread = part("layer_norm4", new LayerNormalization(width));
 
         /** @param start the tokens as they were at first, which stand for their places */
-        Both apply(Pass pass, Both both, NDArray start, NDArray places, boolean first) {
+        Both apply(Pass pass, long prompts, Both both, NDArray start, NDArray places, boolean first) {
             NDArray x = both.tokens;
             // The first block has nothing but the start.
-            x = afterAmong.apply(pass, first ? among(pass, x, x) : x.add(among(pass, x.add(start), x)));
-            NDArray placed = both.image.add(places);
-            x = afterLook.apply(pass, x.add(look.look(pass, x.add(start), placed, both.image)));
+            x = afterAmong.apply(
+                    pass, first ? among(pass, prompts, x, x) : x.add(among(pass, prompts, x.add(start), x)));
+            NDArray placed = both.image.add(places).swapAxes(1, 2);
+            x = afterLook.apply(pass, x.add(look.look(x.add(start), placed, both.image)));
             x = afterThought.apply(pass, x.add(mlp.apply(pass, x)));
-            NDArray told = spread.spread(pass, x.add(start), x, placed);
+            NDArray told = spread.spread(prompts, x.add(start), x, placed);
             return new Both(x, afterSpread.apply(pass, told.addi(both.image)));
         }
 
         /** Attention among the tokens of each prompt. */
-        private NDArray among(Pass pass, NDArray placed, NDArray plain) {
+        private NDArray among(Pass pass, long prompts, NDArray placed, NDArray plain) {
             int heads = size("num_attention_heads");
-            NDArray mixture = Attention.multiHead(
-                    heads, queries.apply(pass, placed), keys.apply(pass, placed), values.apply(pass, plain));
-            return mixed.apply(pass, mixture);
+            UnaryOperator<NDArray> split =
+                    tokens -> tokens.reshape(prompts, -1, heads, width / heads).swapAxes(1, 2);
+            NDArray mixture = Attention.attend(
+                    split.apply(queries.apply(pass, placed)),
+                    split.apply(keys.apply(pass, placed)),
+                    split.apply(values.apply(pass, plain)));
+            return mixed.apply(pass, mixture.swapAxes(1, 2).reshape(-1, width));
         }
     }
 
     /** @param places (P, C), where each part of the image lies */
     Both process(Pass pass, Both start, NDArray places) {
-        Both both = start;
+        long prompts = start.tokens.size(0);
+        NDArray given = start.tokens.reshape(-1, width);
+        Both both = new Both(given, start.image);
         for (int i = 0; i < blocks.size(); i++) {
-            both = blocks.get(i).apply(pass, both, start.tokens, places, i == 0);
+            both = blocks.get(i).apply(pass, prompts, both, given, places, i == 0);
         }
         NDArray x = both.tokens;
-        NDArray seen = lastLook.look(pass, x.add(start.tokens), both.image.add(places), both.image);
-        return new Both(last.apply(pass, x.add(seen)), both.image);
+        NDArray seen = lastLook.look(x.add(given), both.image.add(places).swapAxes(1, 2), both.image);
+        return new Both(last.apply(pass, x.add(seen)).reshape(prompts, -1, width), both.image);
     }
 }

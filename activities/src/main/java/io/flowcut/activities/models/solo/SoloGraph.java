@@ -77,7 +77,7 @@ public final class SoloGraph {
     }
 
     /** Writes the two halves of a model. The outputs of the first, images and tokens, are the inputs of the second. */
-    static void divide(Path model, NetworkConfig config, Path backbone, Path head) {
+    public static void divide(Path model, NetworkConfig config, Path backbone, Path head) {
         GraphProto whole;
         try {
             whole = OnnxSignature.model(model)

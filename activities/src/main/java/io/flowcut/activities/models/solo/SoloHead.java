@@ -13,6 +13,7 @@ import io.flowcut.activities.models.layers.Layers.LayerNormalization;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +147,7 @@ public final class SoloHead extends Layer {
                 .swapAxes(2, 3)
                 .reshape(batch, rows * CELLS, columns * CELLS, FEATURES)
                 .transpose(0, 3, 1, 2);
-        NDArray fine = gelu(coarse.add(detail.apply(pass, images.mul(4).sub(2))));
+        NDArray fine = gelu(coarse.add(detail.apply(pass, EngineArrays.shift(EngineArrays.scale(images, 4), -2))));
         NDArray features = coarse.add(fusionOut.apply(pass, gelu(fusion.apply(pass, fine))));
         NDArray places = places(pass, CELLS).broadcast(batch, 2, rows * CELLS, columns * CELLS);
         NDArray ones = places.get(":, :1").onesLike();
@@ -165,7 +166,7 @@ public final class SoloHead extends Layer {
             boxes = Optional.of(new Boxes<>(middle.sub(half), middle.add(half)));
             // Only their own loss moves the boxes.
             centre = middle.stopGradient();
-            penalty = size.stopGradient().pow(-2).mul(PENALTY);
+            penalty = EngineArrays.scale(size.stopGradient().pow(EngineArrays.number(pass.manager(), -2)), PENALTY);
         } else {
             centre = EngineArrays.scale(place.get(0), unit()).add(patches);
             penalty = EngineArrays.scale(place.get(1).exp(), 1 / (unit() * unit()))
@@ -263,6 +264,10 @@ public final class SoloHead extends Layer {
 
     /** The same in the engine, for one image. */
     private NDArray places(Pass pass, int cellsPerPatch) {
+        return pass.view(constant(cellsPerPatch, once -> once.constant(places(cellsPerPatch))));
+    }
+
+    private Tensor places(int cellsPerPatch) {
         int width = columns * cellsPerPatch;
         int size = rows * cellsPerPatch * width;
         float[] values = new float[2 * size];
@@ -271,6 +276,6 @@ public final class SoloHead extends Layer {
             values[i] = (row + 0.5f) / cellsPerPatch;
             values[size + i] = (i % width + 0.5f) / cellsPerPatch;
         }
-        return pass.constant(values, 1, 2, size / width, width);
+        return new Tensor(new long[] {1, 2, size / width, width}, values);
     }
 }

@@ -1,16 +1,15 @@
 package io.flowcut.activities.models.solo;
 
 import ai.djl.ndarray.NDArray;
-import ai.djl.ndarray.NDArrays;
-import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.ndarray.types.Shape;
 import com.google.common.base.Suppliers;
 import com.google.common.primitives.Bytes;
-import io.flowcut.activities.base.storage.ComputedList;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.models.layers.EngineArrays;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
@@ -148,11 +147,13 @@ public final class SoloLearner implements Learner {
         NDManager manager = pass.manager();
         byte[] rgb = Bytes.concat(batch.stream().map(EncodedSample::rgb).toArray(byte[][]::new));
         Shape shape = new Shape(batch.size(), network.height(), network.width(), 3);
-        // Converting and stacking put the numbers into the engine's own memory; see EngineArrays.
+        // Converting puts the numbers into the engine's own memory; see EngineArrays.
         NDArray pixels = manager.create(ByteBuffer.wrap(rgb), shape, DataType.UINT8);
-        NDArray images = pixels.toType(DataType.FLOAT32, false).divi(255).transpose(0, 3, 1, 2);
-        NDList each = new NDList(ComputedList.of(batch, sample -> manager.create(sample.tokens())));
-        NDArray tokens = NDArrays.stack(each).reshape(batch.size(), -1, backbone.width());
+        NDArray images = pixels.toType(DataType.FLOAT32, false)
+                .divi(EngineArrays.number(manager, 255))
+                .transpose(0, 3, 1, 2);
+        float[] values = Floats.concat(batch.stream().map(EncodedSample::tokens).toArray(float[][]::new));
+        NDArray tokens = pass.constant(values, values.length).reshape(batch.size(), -1, backbone.width());
         boolean trusted = startsTrained() || position >= UNTRUSTED * loop.steps() * loop.batch() * loop.accumulation();
         return SoloLoss.of(
                 recipe.loss(), head.apply(pass, images, tokens.muli(dropout(pass, random))), batch, trusted, random);

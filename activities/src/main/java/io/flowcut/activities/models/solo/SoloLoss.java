@@ -3,10 +3,12 @@ package io.flowcut.activities.models.solo;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDArrays;
 import ai.djl.ndarray.NDList;
-import ai.djl.ndarray.types.Shape;
+import ai.djl.ndarray.types.DataType;
 import ai.djl.nn.Activation;
+import com.google.common.collect.Streams;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.models.layers.EngineArrays;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.solo.EncodedSample.Target;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
@@ -15,9 +17,12 @@ import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The loss of {@link SoloHead}. It needs no matching: a patch belongs to the object that covers it. All patches learn objectness, those on
@@ -79,6 +84,8 @@ final class SoloLoss {
     private final float[] from;
 
     private final float[] to;
+
+    private final IdentityHashMap<float[], NDArray> uploaded = new IdentityHashMap<>();
 
     /**
      * An object, and where it is.
@@ -216,6 +223,7 @@ final class SoloLoss {
     /** The sum of the terms of objectness, class, box and quality. */
     private NDArray detection(int objectCount) {
         int objects = Math.max(1, objectCount);
+        upload(objectness, patchWeights, classWeights, quality, shares, from, to);
         NDArray found = MaskLoss.crossEntropy(output.objectness(), like(output.objectness(), objectness));
         NDArray sum = weighted(found, patchWeights, recipe.objectnessWeight() / objectness.length)
                 .sub(weighted(output.classes().logSoftmax(2), classWeights, CLASS_WEIGHT / objects));
@@ -231,7 +239,7 @@ final class SoloLoss {
             NDArray iou = shared.div(union);
             // The generalised IoU (Rezatofighi et al., CVPR 2019) also has a gradient where boxes do not meet.
             NDArray generalised = iou.sub(hull.sub(union).div(hull));
-            sum = sum.add(weighted(generalised.neg().add(1), shares, recipe.boxWeight() / objects));
+            sum = sum.add(weighted(EngineArrays.shift(generalised.neg(), 1), shares, recipe.boxWeight() / objects));
             expected = expected.sqrt().mul(iou.stopGradient());
         }
         return sum.add(weighted(MaskLoss.crossEntropy(output.quality(), expected), shares, QUALITY_WEIGHT / objects));
@@ -240,7 +248,7 @@ final class SoloLoss {
     /** Cross entropy and dice of the masks of random patches. */
     private NDList maskTerms(List<List<Extent>> images, SplittableRandom random) {
         int batch = images.size();
-        long[] chosen = new long[batch * recipe.masks()];
+        float[] chosen = new float[batch * recipe.masks()];
         float[] masks = new float[chosen.length * pixels];
         float[] weights = new float[chosen.length];
         // Turns the mean over the pixels of an image into the sum per pixel of the object.
@@ -267,14 +275,16 @@ final class SoloLoss {
             }
         }
         NDArray kernels = output.kernels();
-        NDArray rows = EngineArrays.create(kernels.getManager(), chosen, new Shape(batch, recipe.masks(), 1));
+        upload(chosen, masks, weights, perArea);
+        NDArray rows = onDevice(chosen).toType(DataType.INT64, false).reshape(batch, recipe.masks(), 1);
         NDArray products = kernels.gather(rows.broadcast(batch, recipe.masks(), kernels.size(2)), 1)
                 .matMul(output.features().reshape(batch, -1, pixels));
         NDArray logits = EngineArrays.atLeast(products, LOWEST_LOGIT);
         NDArray truth = like(logits, masks);
         NDArray entropy = MaskLoss.crossEntropy(logits, truth);
         // Small objects count as much as large ones. The logarithm keeps a bad mask from outweighing the rest.
-        NDArray errors = entropy.mul(like(entropy, perArea)).add(1).log();
+        NDArray errors =
+                EngineArrays.shift(entropy.mul(like(entropy, perArea)), 1).log();
         return new NDList(
                 weighted(errors, weights, MASK_WEIGHT / Math.max(1, count)),
                 weighted(
@@ -289,7 +299,7 @@ final class SoloLoss {
         NDArray inside = Activation.sigmoid(logits);
         NDArray common = inside.mul(truth).sum(axis);
         NDArray both = inside.square().sum(axis).add(truth.square().sum(axis));
-        return common.add(common).add(1).div(both.add(1)).neg().add(1);
+        return MaskLoss.diceOfSums(common, both);
     }
 
     private static NDArray area(NDArray from, NDArray to) {
@@ -297,12 +307,26 @@ final class SoloLoss {
         return sides.get(0).mul(sides.get(1));
     }
 
-    private static NDArray weighted(NDArray values, float[] weights, double factor) {
+    private NDArray weighted(NDArray values, float[] weights, double factor) {
         return EngineArrays.scale(values.mul(like(values, weights)).sum(), factor);
     }
 
-    /** Numbers as an array of another one's shape. */
-    private static NDArray like(NDArray other, float[] values) {
-        return EngineArrays.create(other.getManager(), values, other.getShape());
+    /** Copies finished targets and weights to the device together. */
+    private void upload(float[]... all) {
+        NDList arrays = EngineArrays.createAll(
+                output.kernels().getManager(),
+                Stream.of(all)
+                        .map(values -> new Tensor(new long[] {values.length}, values))
+                        .toList());
+        Streams.forEachPair(Stream.of(all), arrays.stream(), uploaded::put);
+    }
+
+    private NDArray onDevice(float[] values) {
+        return Objects.requireNonNull(uploaded.get(values));
+    }
+
+    /** Uploaded numbers as an array of another one's shape. */
+    private NDArray like(NDArray other, float[] values) {
+        return onDevice(values).reshape(other.getShape());
     }
 }

@@ -33,8 +33,12 @@ public final class MaskLoss {
     public static NDArray dice(NDArray logits, NDArray targets) {
         int[] axis = {logits.getShape().dimension() - 1};
         NDArray inside = Activation.sigmoid(logits);
-        NDArray common = EngineArrays.scale(inside.mul(targets).sum(axis), 2).add(1);
-        NDArray both = inside.sum(axis).add(targets.sum(axis)).add(1);
-        return common.div(both).neg().add(1);
+        return diceOfSums(inside.mul(targets).sum(axis), inside.sum(axis).add(targets.sum(axis)));
+    }
+
+    /** The same from what two masks have in common, and the sum of their sizes. */
+    public static NDArray diceOfSums(NDArray common, NDArray both) {
+        NDArray one = EngineArrays.number(common.getManager(), 1);
+        return EngineArrays.scale(common, 2).add(one).div(both.add(one)).neg().add(one);
     }
 }

@@ -43,7 +43,7 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
         implements Proposer {
 
     /** To be raised whenever the same prompts and frames give other objects. */
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
 
     public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
         if (!config.method().has(RequestedMethod.Proposer.PROMPTS)) {

@@ -1,7 +1,8 @@
 package io.flowcut.activities.segment.sam;
 
 import com.google.common.collect.Iterables;
-import io.flowcut.activities.models.sam2.Prompt;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -14,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,11 +24,6 @@ import java.util.stream.Stream;
  * and a mask stays as it is where SAM is unsure or finds something else. SAM's memory is spent only where a track has lost its object. Not thread-safe.
  */
 final class BoxRefinement implements FurtherFrames.Subject {
-    /** Share of a box that is added on each side, since the masks of the proposers often lack heads and feet. */
-    private static final double MARGIN = 0.1;
-
-    /** The IoU with the given mask below which SAM has found something else. */
-    private static final double SAME = 0.3;
 
     /** The predicted IoU that a mask needs which no proposer has found. */
     private static final double EXTENDING = 0.7;
@@ -126,13 +123,26 @@ final class BoxRefinement implements FurtherFrames.Subject {
                 frame,
                 questions.stream().map(one -> one.mask().box()).toList(),
                 segmenter.isSpent() ? FEWEST_CROPS : MOST_CROPS);
-        List<Optional<SamMask>> answers = Concurrently.map(
-                IntStream.range(0, questions.size()).boxed().toList(),
-                i -> inBox(segmenter, crops, views.get(i), questions.get(i).mask()));
-        for (int i = 0; i < questions.size(); i++) {
-            Refining owner = questions.get(i).owner();
-            answers.get(i).ifPresent(answer -> take(owner, answer));
-        }
+        List<List<Integer>> batches = batches(views);
+        List<List<Optional<SamMask>>> answers = Concurrently.map(
+                batches,
+                batch -> BoxPrompts.segment(
+                        segmenter,
+                        crops,
+                        views.get(batch.get(0)),
+                        batch.stream().map(i -> questions.get(i).mask()).toList()));
+        Streams.forEachPair(
+                batches.stream().flatMap(List::stream),
+                answers.stream().flatMap(List::stream),
+                (i, answer) -> answer.ifPresent(mask -> take(questions.get(i).owner(), mask)));
+    }
+
+    /** The indices of questions that share a crop, as many together as the device takes. */
+    private List<List<Integer>> batches(List<Crop> views) {
+        return IntStream.range(0, views.size()).boxed().collect(Collectors.groupingBy(views::get)).values().stream()
+                .flatMap(sharing -> Lists.partition(sharing, segmenter.batch()).stream())
+                .sorted(Comparator.comparing(batch -> batch.get(0)))
+                .toList();
     }
 
     private void take(Refining owner, SamMask answer) {
@@ -164,21 +174,6 @@ final class BoxRefinement implements FurtherFrames.Subject {
         }
     }
 
-    /** The object that a rough mask shows, if SAM is sure of it. */
-    static Optional<SamMask> inBox(Segmenter segmenter, Crops crops, Crop crop, Rle rough) {
-        Rle inCrop = crop.cut(rough, segmenter.logits());
-        float[] corners = Prompt.box(rough.box().grown(MARGIN).within(crop.box()), crop.box(), 4 * segmenter.logits())
-                .points();
-        // The point says which of two people in a box is meant.
-        Prompt deepest =
-                Prompt.of(MaskPrompts.points(inCrop.decode()).stream().limit(1).toList());
-        return segmenter.propose(crop, deepest.within(corners[0], corners[1], corners[2], corners[3])).stream()
-                .max(Comparator.comparingDouble(
-                        one -> one.score() * Math.sqrt(one.above(0).iou(inCrop))))
-                .map(best -> crops.mask(crop, best))
-                .filter(best -> best.isReliable() && best.mask().iou(rough) >= SAME);
-    }
-
     @Override
     public double change(int from, int to) {
         return tracks.stream()
@@ -199,7 +194,7 @@ final class BoxRefinement implements FurtherFrames.Subject {
         one.track().masks().forEach(own -> masks.put(own.frame(), own));
         shot.interpolate(one.masks()).forEach((frame, refined) -> {
             TrackMask own = masks.get(frame);
-            if (own != null && refined.iou(own.mask()) >= SAME) {
+            if (own != null && refined.iou(own.mask()) >= BoxPrompts.SAME) {
                 masks.put(frame, own.with(refined));
             } else if (own == null
                     && !shot.given().identified()

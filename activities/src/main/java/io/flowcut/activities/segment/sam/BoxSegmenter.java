@@ -6,7 +6,6 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.models.sam2.Sam;
@@ -27,10 +26,8 @@ import java.util.stream.IntStream;
 /** Lets SAM 2.1 give boxes their masks. The boxes of one view of an image share a pass of its encoder. Thread-safe. */
 public final class BoxSegmenter implements AutoCloseable {
 
-    /** The decoder's arrays for one box in an image of 1024 pixels. */
-    private static final long BYTES_PER_BOX = 128 << 20;
-
-    private static final int LARGEST_BATCH = 32;
+    /** To be raised whenever the same boxes and images give other masks. */
+    public static final int VERSION = 1;
 
     private final Model<Sam> model;
     private final SamQuality quality;
@@ -40,7 +37,7 @@ public final class BoxSegmenter implements AutoCloseable {
     public BoxSegmenter(ModelRuntime runtime, String name, SamQuality quality) {
         this.quality = quality;
         model = SamSegmenter.open(runtime, name);
-        batch = Suppliers.memoize(() -> model.network().gpuBatch("boxes", BYTES_PER_BOX, LARGEST_BATCH))::get;
+        batch = Suppliers.memoize(() -> SamSegmenter.promptBatch(model))::get;
     }
 
     /** @param reach the pixels that its mask may have */
@@ -90,12 +87,15 @@ public final class BoxSegmenter implements AutoCloseable {
                 .boxed()
                 .collect(Collectors.groupingBy(i -> views.apply(boxes.get(i).box())));
         byView.forEach((view, members) -> {
-            ImageEmbedding seen = SamSegmenter.see(model, image.cut(view), side);
+            RgbImage input = SamSegmenter.stretched(image.cut(view), side);
             BatchSize size = batch.get();
             Function<Integer, Prompt> prompt = i -> Prompt.box(boxes.get(i).box(), view, side);
             BiFunction<Integer, Proposal, Logits> keep =
                     (i, object) -> inPixels(object, view, boxes.get(i).reach().within(view));
-            List<Logits> found = model.run("an image", sam -> sam.segment(seen, members, prompt, size, keep));
+            List<Logits> found = model.run(
+                    "an image",
+                    sam -> sam.with(
+                            input, model.card().input(), seen -> sam.segment(seen, members, prompt, size, keep)));
             for (int i = 0; i < found.size(); i++) {
                 all[members.get(i)] = found.get(i);
             }

@@ -61,6 +61,17 @@ final class Budget implements Segmenter {
     }
 
     @Override
+    public List<List<Proposal>> proposeAll(Crop crop, List<Prompt> prompts) {
+        prompts.forEach(prompt -> count(crop, PROPOSING));
+        return segmenter.proposeAll(crop, prompts);
+    }
+
+    @Override
+    public int batch() {
+        return segmenter.batch();
+    }
+
+    @Override
     public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
         count(crop, FOLLOWING);
         return segmenter.follow(crop, seed, recent);

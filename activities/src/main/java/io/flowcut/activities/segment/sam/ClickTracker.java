@@ -16,6 +16,7 @@ public final class ClickTracker implements AutoCloseable {
     private static final long KEPT_BYTES = 80L << 20;
 
     private final Model<Sam> model;
+    private final SamSegmenter segmenter;
     private final ClickChoice choice;
 
     private final int width;
@@ -60,8 +61,8 @@ public final class ClickTracker implements AutoCloseable {
         this.width = width;
         this.height = height;
         model = SamSegmenter.open(runtime, name);
-        choice = new ClickChoice(
-                new SamSegmenter(model, SamQuality.FAST, Sam::side, frames, KEPT_BYTES, () -> {}), width, height);
+        segmenter = new SamSegmenter(model, SamQuality.FAST, Sam::side, frames, KEPT_BYTES, () -> {});
+        choice = new ClickChoice(segmenter, width, height);
     }
 
     /**
@@ -104,6 +105,7 @@ public final class ClickTracker implements AutoCloseable {
 
     @Override
     public void close() {
+        segmenter.close();
         model.close();
     }
 }

@@ -36,6 +36,7 @@ public final class PromptFollower implements AutoCloseable {
     private static final long KEPT_BYTES = 80L << 20;
 
     private final Model<Sam> model;
+    private final SamSegmenter segmenter;
     private final SamQuality quality;
 
     private final ClickChoice clicks;
@@ -78,8 +79,8 @@ public final class PromptFollower implements AutoCloseable {
             Runnable alive) {
         this.quality = quality;
         model = SamSegmenter.open(runtime, name);
-        clicks = new ClickChoice(
-                new SamSegmenter(model, quality, quality::cropSide, frames, KEPT_BYTES, alive), width, height);
+        segmenter = new SamSegmenter(model, quality, quality::cropSide, frames, KEPT_BYTES, alive);
+        clicks = new ClickChoice(segmenter, width, height);
     }
 
     /** Prepares the crops for objects of one frame. */
@@ -177,6 +178,7 @@ public final class PromptFollower implements AutoCloseable {
 
     @Override
     public void close() {
+        segmenter.close();
         model.close();
     }
 }

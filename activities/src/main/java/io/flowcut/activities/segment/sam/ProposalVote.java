@@ -44,7 +44,7 @@ final class ProposalVote {
     /** Counts the proposals for one prompt, by SAM's predicted IoU, their stability, their size and their share of foreground. */
     void add(List<Proposal> proposals, double votes) {
         long largest =
-                proposals.stream().mapToLong(one -> one.above(0).area()).max().orElse(0);
+                proposals.stream().mapToLong(one -> one.countAbove(0)).max().orElse(0);
         for (Proposal proposal : proposals) {
             Rle mask = proposal.above(0);
             double area = (double) Math.max(1, mask.area());
@@ -96,8 +96,8 @@ final class ProposalVote {
 
     /** The predicted IoU times the stability: how little the mask changes with the threshold (Kirillov et al., 2023). */
     private static double quality(Proposal proposal) {
-        long sure = proposal.above(1).area();
-        return proposal.score() * sure / Math.max(1, proposal.above(-1).area());
+        long sure = proposal.countAbove(1);
+        return proposal.score() * sure / Math.max(1, proposal.countAbove(-1));
     }
 
     private static double ramp(double value, double from, double to) {

@@ -1,6 +1,7 @@
 package io.flowcut.activities.segment.sam;
 
-import io.flowcut.activities.flow.BilinearSampler;
+import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
@@ -29,13 +30,8 @@ record SamMask(Crop crop, Proposal proposal, Rle mask) {
         }
         Box box = crop.box();
         int side = proposal.side();
-        BilinearSampler place = new BilinearSampler(side, side);
-        BinaryMask inside = BinaryMask.where(box.width(), box.height(), pixel -> {
-            float across = (pixel % box.width() + 0.5f) / box.width();
-            float down = (Math.floorDiv(pixel, box.width()) + 0.5f) / box.height();
-            place.moveTo(across * side - 0.5f, down * side - 0.5f);
-            return place.value(proposal.logits(), 1, 0) > 0;
-        });
+        BinaryMask inside = PlaneFilter.positive(
+                proposal.logits(), new FrameSize(side, side), new FrameSize(box.width(), box.height()));
         Specks.remove(inside);
         return new SamMask(crop, proposal, new BoxedMask(box, inside).inFrame(width, height));
     }

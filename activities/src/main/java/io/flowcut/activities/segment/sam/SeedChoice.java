@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Streams;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.Rle;
@@ -70,11 +71,12 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
     private Optional<SamMask> inBoxes(List<TrackMask> sample, List<TrackedObject> others) {
         return Concurrently.map(
                         sample,
-                        rough -> BoxRefinement.inBox(
+                        rough -> BoxPrompts.segment(
                                         segmenter,
                                         crops,
                                         crops.of(rough.frame(), rough.mask().box()),
-                                        rough.mask())
+                                        List.of(rough.mask()))
+                                .get(0)
                                 .map(found -> new Seed(
                                         found,
                                         found.proposal().score() * found.mask().iou(rough.mask()))))
@@ -101,7 +103,10 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
         Crop crop = crops.of(prompt.frame(), prompt.mask().box());
         Rle mask = crop.cut(prompt.mask(), segmenter.logits());
         ProposalVote vote = new ProposalVote(mask, crop.cut(foreground, segmenter.logits()));
-        MaskPrompts.of(mask.decode()).forEach(one -> vote.add(segmenter.propose(crop, one.prompt()), one.votes()));
+        List<MaskPrompts.Weighted> prompts = MaskPrompts.of(mask.decode());
+        List<List<Proposal>> answers = segmenter.proposeAll(
+                crop, prompts.stream().map(MaskPrompts.Weighted::prompt).toList());
+        Streams.forEachPair(answers.stream(), prompts.stream().map(MaskPrompts.Weighted::votes), vote::add);
         return new Probe(crop, vote);
     }
 

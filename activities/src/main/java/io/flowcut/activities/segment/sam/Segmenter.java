@@ -16,6 +16,16 @@ interface Segmenter {
     /** What a prompt may mean: a whole object, and parts of it. */
     List<Proposal> propose(Crop crop, Prompt prompt);
 
+    /** The same for several prompts, which a GPU takes together. */
+    default List<List<Proposal>> proposeAll(Crop crop, List<Prompt> prompts) {
+        return prompts.stream().map(prompt -> propose(crop, prompt)).toList();
+    }
+
+    /** How many prompts are worth giving together. */
+    default int batch() {
+        return 1;
+    }
+
     /**
      * The same object in another crop.
      *

@@ -62,8 +62,9 @@ public final class ShotMasks {
      */
     public static List<RefinedTrack> of(
             Shot shot, IntFunction<RgbImage> images, Model<Sam> sam, SamQuality quality, Runnable alive) {
-        return new ShotMasks(shot, new SamSegmenter(sam, quality, quality::cropSide, images, CROPS_BYTES, alive))
-                .process();
+        try (SamSegmenter segmenter = new SamSegmenter(sam, quality, quality::cropSide, images, CROPS_BYTES, alive)) {
+            return new ShotMasks(shot, segmenter).process();
+        }
     }
 
     List<RefinedTrack> process() {

@@ -74,7 +74,8 @@ class LossGoldenTest {
         NDArray logits = golden.leaf("in.logits");
         NDList layers = new NDList();
         for (List<ClipMatcher.Pair> pairs : pairs(golden.tensor("in.objects"))) {
-            layers.add(SetLoss.classification(logits.get(layers.size()), new ClipMatcher.Matches(pairs, new BitSet())));
+            layers.add(SetLossTest.classification(
+                    logits.get(layers.size()), new ClipMatcher.Matches(pairs, new BitSet())));
         }
         NDArray entropy = NDArrays.stack(layers);
         golden.same("out.entropy", entropy);

@@ -28,8 +28,13 @@ class SetLossTest {
     private static float classLoss(NDManager manager, BitSet unknown, float second) {
         NDArray logits = manager.create(new float[] {2, 0, second, 0, -1, 0}, new Shape(1, 3, 2));
         List<ClipMatcher.Pair> pairs = List.of(new ClipMatcher.Pair(0, 0, 0));
-        return SetLoss.classification(logits, new ClipMatcher.Matches(pairs, unknown))
-                .getFloat();
+        return classification(logits, new ClipMatcher.Matches(pairs, unknown)).getFloat();
+    }
+
+    static NDArray classification(NDArray logits, ClipMatcher.Matches matches) {
+        NDArray weights = new Pass(logits.getManager(), DataType.FLOAT32)
+                .constant(SetLoss.classWeights(logits.getShape(), matches));
+        return SetLoss.classification(logits, weights, matches.pairs().size());
     }
 
     @ParameterizedTest
@@ -52,13 +57,15 @@ class SetLossTest {
                 ClipFrames frames = new ClipFrames(new byte[3 * 64], new byte[0]);
                 TrainingClip clip = new TrainingClip(
                         1, 8, 8, frames, List.of(new ClipSource.ObjectLabel("left", 1)), new byte[64], complete, marks);
-                BitSet spared = new ClipMatcher(200, true)
+                Pass pass = new Pass(manager, DataType.FLOAT32);
+                NDArray points = pass.constant(PointSampler.random(new SplittableRandom(1), 1, 200));
+                BitSet spared = new ClipMatcher(true)
                         .match(
-                                classes,
-                                masks,
+                                pass,
+                                List.of(new ClipMatcher.Prediction(classes, masks, points)),
                                 List.of(clip),
-                                manager.create(left, new Shape(1, 1, 8, 8)),
-                                new SplittableRandom(1))
+                                manager.create(left, new Shape(1, 1, 8, 8)))
+                        .get(0)
                         .unknown();
                 assertThat(spared.get(1)).isEqualTo(mark == 0 ? !complete : mark == TrainingClip.DOUBTFUL);
             }

@@ -45,7 +45,7 @@ class RealSamTest {
 
             ImageEmbedding later = sam.see(
                     PICTURES.of(List.of(Pictures.read(davis.resolve("JPEGImages/480p/bear/00039.jpg"))), SIDE, SIDE));
-            Proposal followed = surest(sam.follow(later, sam.remember(picture, bear), List.of(), List.of()));
+            Proposal followed = sam.follow(later, sam.remember(picture, bear), List.of(), List.of());
             assertThat(overlap(followed, Pictures.read(davis.resolve("Annotations/480p/bear/00039.png"))))
                     .isGreaterThan(0.9);
         }

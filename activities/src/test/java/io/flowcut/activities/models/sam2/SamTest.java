@@ -75,16 +75,19 @@ class SamTest {
 
     private void same(String name, List<Proposal> proposals) {
         assertThat(proposals).hasSize(3);
-        int pixels = SIDE * SIDE / 16;
         for (int i = 0; i < proposals.size(); i++) {
-            Proposal proposal = proposals.get(i);
-            assertThat(proposal.logits())
-                    .as(name)
-                    .usingComparatorWithPrecision(TOLERANCE)
-                    .containsExactly(Arrays.copyOfRange(expected(name + ".masks"), i * pixels, (i + 1) * pixels));
-            assertThat(proposal.score()).as(name).isCloseTo(expected(name + ".scores")[i], within(TOLERANCE));
-            assertThat(proposal.presence()).as(name).isCloseTo(expected(name + ".object")[0], within(TOLERANCE));
+            same(name, i, proposals.get(i));
         }
+    }
+
+    private void same(String name, int i, Proposal proposal) {
+        int pixels = SIDE * SIDE / 16;
+        assertThat(proposal.logits())
+                .as(name)
+                .usingComparatorWithPrecision(TOLERANCE)
+                .containsExactly(Arrays.copyOfRange(expected(name + ".masks"), i * pixels, (i + 1) * pixels));
+        assertThat(proposal.score()).as(name).isCloseTo(expected(name + ".scores")[i], within(TOLERANCE));
+        assertThat(proposal.presence()).as(name).isCloseTo(expected(name + ".object")[0], within(TOLERANCE));
     }
 
     private float[] expected(String name) {
@@ -117,13 +120,24 @@ class SamTest {
         }
     }
 
+    @Test
+    void aPointInABatchGetsTheMasksOfTransformers() {
+        same(
+                "point",
+                sam.propose(picture, List.of(Prompt.point(100, 10), POINT, Prompt.point(5, 5)))
+                        .get(1));
+    }
+
     private Memory memory(Prompt prompt) {
         return sam.remember(picture, sam.propose(picture, prompt).get(0));
     }
 
     @Test
     void masksFromMemoryAreThoseOfTransformers() {
-        same("followed", sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL)), List.of()));
+        same(
+                "followed",
+                Tensor.argmax(expected("followed.scores"), 0, 3),
+                sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL)), List.of()));
     }
 
     @Test
