@@ -134,10 +134,29 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
         Result chosen = on(config.models().device(), trial);
         String line = compareWithCpu(chosen, trial) + " (one clip of 128x96)";
         return chosen.device().isGpu()
-                ? line + ". With the preset's size and batch: "
-                        + describe(
-                                on(config.models().device(), runtime -> train(preset, List.of(), benchmark, runtime)))
+                ? line + ". With "
+                        + (changedSizes().isEmpty() ? "the preset's size and batch" : String.join(", ", changedSizes()))
+                        + ": "
+                        + describe(on(
+                                config.models().device(), runtime -> train(preset, changedSizes(), benchmark, runtime)))
                 : line;
+    }
+
+    /** A GPU that is too small for a preset is tested with the size and the batch that its user has chosen. */
+    private List<String> changedSizes() {
+        List<String> usual = sizes(new ConfigLoader(Map.of())
+                .load(Map.of(), Optional.empty(), List.of())
+                .training());
+        return sizes(config.training()).stream()
+                .filter(size -> !usual.contains(size))
+                .toList();
+    }
+
+    private static List<String> sizes(TrainingConfig training) {
+        return List.of(
+                "network.height=" + training.network().height(),
+                "network.width=" + training.network().width(),
+                "training.batch=" + training.loop().batch());
     }
 
     private Result train(Preset.Training preset, List<String> changed, Benchmark benchmark, ModelRuntime runtime) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** One drawn example over and over, for a training that only tests a device: a light square on a texture. */
-record DrawnClips(int frames, int width, int height) implements ClipSource {
+public record DrawnClips(int frames, int width, int height) implements ClipSource {
     private BinaryMask square() {
         return BinaryMask.where(width, height, new Box(width / 4, height / 4, height / 4, height / 4), pixel -> true);
     }
