@@ -1,6 +1,7 @@
 package io.flowcut.activities.flow;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.PlaneFilter;
 
 /**
  * Dense optical flow.
@@ -27,6 +28,15 @@ public record FlowField(int width, int height, float[] vectors) {
             scaled[i + 1] = down * vectors[i + 1];
         }
         return new FlowField(width, height, scaled);
+    }
+
+    /** The same motion on a grid of another size. */
+    public FlowField resized(FrameSize size) {
+        return new FlowField(
+                        size.width(),
+                        size.height(),
+                        PlaneFilter.resize(vectors, width, height, 2, size.width(), size.height()))
+                .times((float) size.width() / width, (float) size.height() / height);
     }
 
     /** Length of a vector. {@link Math#hypot} takes twice as long, for numbers that no flow has. */

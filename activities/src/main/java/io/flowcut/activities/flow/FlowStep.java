@@ -54,12 +54,13 @@ public final class FlowStep implements FrameStep<FlowStep.Pairs> {
     }
 
     /** @param estimator its {@linkplain FlowEstimator#identity identity} */
-    public static StepKey key(VideoInfo video, FrameRange chunk, PipelineConfig config, String estimator) {
+    public static StepKey key(
+            VideoInfo video, FrameRange chunk, PipelineConfig config, String estimator, boolean forwardOnly) {
         return StepKey.of("flow", VERSION)
                 .input(video.digest())
                 .frames(chunk)
                 .input(estimator)
-                .input(FramePairing.of(video, config).forwardOnly() ? "forward" : "both sides")
+                .input(forwardOnly ? "forward" : "both sides")
                 .config(config.flow().withoutModel());
     }
 

@@ -1,7 +1,5 @@
 package io.flowcut.activities.flow;
 
-import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.video.VideoInfo;
 import java.util.OptionalInt;
 
 /**
@@ -16,18 +14,6 @@ public record FramePairing(int frames, int stride, boolean forwardOnly) {
         if (frames < 1 || stride < 1) {
             throw new IllegalArgumentException("no pairs of " + frames + " frames at a stride of " + stride);
         }
-    }
-
-    /**
-     * How a run pairs the frames of a video. Networks are slow, and cuts of each frame need no flow back; where objects are
-     * found by their motion, going there and back tells them from water.
-     */
-    public static FramePairing of(VideoInfo video, PipelineConfig config) {
-        return new FramePairing(video.frames(), config.flow().stride(), isForwardOnly(config));
-    }
-
-    public static boolean isForwardOnly(PipelineConfig config) {
-        return config.flow().byNetwork() && config.features().byNetwork();
     }
 
     /** The frame {@code stride} later, or the last one; empty for the last frame itself. */

@@ -41,7 +41,7 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
         VideoKeys keys = work.keys();
         String queue = TaskQueues.scratch(host.scratch().id());
         StepKey flow = keys.flow(frames);
-        FramePairing pairing = FramePairing.of(video, chunk.config());
+        FramePairing pairing = keys.pairing();
         Supplier<FlowStep> estimating = () -> new FlowStep(
                 video,
                 frames,

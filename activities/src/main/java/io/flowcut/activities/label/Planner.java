@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
+import io.flowcut.activities.flow.VariationalFlow;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -138,16 +139,20 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
         return isNeeded(config.flow().byNetwork() ? Needs.SHOTS : Needs.COARSE_FLOW);
     }
 
+    /** The paper's formulas use only the flow to the later frame, so its costly network is spared the way back. */
+    boolean isForwardOnly() {
+        return config.flow().byNetwork() && config.features().byNetwork() && !isNeeded(Needs.TWO_WAY_FLOW);
+    }
+
     private boolean isNeeded(Needs least) {
         return proposers.stream().anyMatch(proposer -> proposer.needs().compareTo(least) >= 0);
     }
 
     FlowEstimator estimator(Networks networks) {
-        return isNeeded(Needs.FAST_FLOW)
-                        && !isNeeded(Needs.FLOW)
-                        && !config.flow().byNetwork()
-                ? DisFlow.fast(flow())
-                : networks.flow(flow());
+        if (config.flow().byNetwork()) {
+            return isForwardOnly() ? networks.flow(flow()) : new VariationalFlow(networks.flow(flow()));
+        }
+        return isNeeded(Needs.FAST_FLOW) && !isNeeded(Needs.FLOW) ? DisFlow.fast(flow()) : networks.flow(flow());
     }
 
     FlowConfig flow() {

@@ -42,7 +42,8 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                 : List.of();
         try (FlowEstimator estimator = planner.estimator(networks)) {
             String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();
-            VideoKeys keys = new VideoKeys(view, config, estimator.identity(), objectness, planner.hasShots());
+            VideoKeys keys = new VideoKeys(
+                    view, config, estimator.identity(), objectness, planner.hasShots(), planner.isForwardOnly());
             List<ModelUse> models =
                     Stream.concat(estimator.model().stream(), shipped.stream()).toList();
             return new VideoWork(keys, planner, models);

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.FlowStep;
+import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
@@ -22,14 +23,30 @@ import java.util.stream.IntStream;
  * @param estimator identity of what estimates optical flow; empty where no proposer needs it
  * @param objectness digest of that network; empty without it
  * @param hasShots whether cuts are looked for; else the video is one shot
+ * @param forwardOnly whether flow is estimated to the later frame alone
  */
-public record VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness, boolean hasShots) {
+public record VideoKeys(
+        VideoInfo video,
+        PipelineConfig config,
+        String estimator,
+        String objectness,
+        boolean hasShots,
+        boolean forwardOnly) {
+
+    public VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness, boolean hasShots) {
+        this(video, config, estimator, objectness, hasShots, /* forwardOnly= */ false);
+    }
+
+    public FramePairing pairing() {
+        return new FramePairing(video.frames(), config.flow().stride(), forwardOnly);
+    }
+
     public boolean hasFlow() {
         return !estimator.isEmpty();
     }
 
     public StepKey flow(FrameRange chunk) {
-        return FlowStep.key(video, chunk, config, estimator);
+        return FlowStep.key(video, chunk, config, estimator, forwardOnly);
     }
 
     public StepKey coarseFlow(FrameRange chunk) {

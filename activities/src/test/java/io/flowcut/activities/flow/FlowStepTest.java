@@ -10,7 +10,6 @@ import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,39 +111,23 @@ class FlowStepTest {
                 FixedConfig.DEFAULT);
     }
 
-    /** Motion needs both sides, whatever estimates them; a network's cuts make do with one where flow is slow. */
-    @Test
-    void flowBackIsEstimatedWhereMotionFindsTheObjects() {
-        VideoInfo video = new FakeVideo(4).info();
-        FlowConfig raft = new FlowConfig("raft", 1, 854);
-        FeaturesConfig dino = new FeaturesConfig("dino", "auto");
-        assertThat(FramePairing.of(video, with(raft, dino)).forwardOnly()).isTrue();
-        assertThat(FramePairing.of(video, with(raft, FeaturesConfig.DEFAULT)).forwardOnly())
-                .isFalse();
-        assertThat(FramePairing.of(video, with(FlowConfig.DEFAULT, dino)).forwardOnly())
-                .isFalse();
-    }
-
     @Test
     void theKeyTellsApartWhateverGivesOtherFlow() {
         FrameRange chunk = new FrameRange(2, 6);
         PipelineConfig config = PipelineConfig.DEFAULT;
         FakeVideo video = new FakeVideo(8);
         assertThat(List.of(
-                                FlowStep.key(video.info(), chunk, config, "dis"),
-                                FlowStep.key(new FakeVideo(9).info(), chunk, config, "dis"),
-                                FlowStep.key(video.info(), new FrameRange(2, 7), config, "dis"),
+                                FlowStep.key(video.info(), chunk, config, "dis", false),
+                                FlowStep.key(new FakeVideo(9).info(), chunk, config, "dis", false),
+                                FlowStep.key(video.info(), new FrameRange(2, 7), config, "dis", false),
                                 FlowStep.key(
                                         video.info(),
                                         chunk,
                                         with(new FlowConfig("dis", 2, 854), config.features()),
-                                        "dis"),
-                                FlowStep.key(video.info(), chunk, config, "other"),
-                                FlowStep.key(
-                                        video.info(),
-                                        chunk,
-                                        with(new FlowConfig("raft", 1, 432), new FeaturesConfig("dino", "auto")),
-                                        "dis"))
+                                        "dis",
+                                        false),
+                                FlowStep.key(video.info(), chunk, config, "other", false),
+                                FlowStep.key(video.info(), chunk, config, "dis", true))
                         .stream()
                         .map(key -> key.hex())
                         .distinct())

@@ -30,7 +30,9 @@ public interface Proposer {
         COARSE_FLOW,
         /** Optical flow at the size that the settings name, of which only the stored grid is used. */
         FAST_FLOW,
-        FLOW
+        FLOW,
+        /** The same, estimated to both sides whatever that costs. Going there and back tells motion from occlusion and noise. */
+        TWO_WAY_FLOW
     }
 
     /** @param namedBy what outputs say has named the objects */

@@ -5,10 +5,10 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.RecordStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.flow.FramePairing;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.activities.propose.api.Proposer.Needs;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.propose.cuts.features.FeaturesStep;
 import io.flowcut.activities.propose.cuts.features.NetworkFeatures;
@@ -63,8 +63,7 @@ public record CutProposer(
         Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.TOKENS);
         try (NetworkFeatures features = new NetworkFeatures(config.features(), runtime)) {
             List<ModelUse> models = features.model().stream().toList();
-            // Where flow was estimated to one side, nobody can tell what moves from what cannot be followed.
-            boolean asksWhatMoves = features.asksWhatMoves() && !FramePairing.isForwardOnly(config);
+            boolean asksWhatMoves = features.asksWhatMoves();
             return Optional.of(new CutProposer(
                     config,
                     runtime,
@@ -72,7 +71,7 @@ public record CutProposer(
                     features.identity(),
                     models,
                     asksWhatMoves,
-                    new NormalizedCut(config.ncut(), features.asksWhatMoves())));
+                    new NormalizedCut(config.ncut(), asksWhatMoves)));
         }
     }
 
@@ -91,6 +90,11 @@ public record CutProposer(
                 Stage.of(Step.NCUT, Scope.CHUNK, config, (keys, chunk) -> List.of(key(keys, chunk)), this::cut)
                         .after(Step.FEATURES)
                         .reading(config.ncut()));
+    }
+
+    @Override
+    public Needs needs() {
+        return asksWhatMoves ? Needs.TWO_WAY_FLOW : Needs.FLOW;
     }
 
     @Override

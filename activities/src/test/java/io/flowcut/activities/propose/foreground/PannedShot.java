@@ -11,7 +11,6 @@ import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.shots.TokensStep;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -133,7 +132,7 @@ public record PannedShot(int pan, int... places) {
                 new TokensStep(
                         video,
                         all,
-                        FramePairing.of(video, PipelineConfig.DEFAULT),
+                        new FramePairing(video.frames(), 1, false),
                         source(),
                         StepRecords.open(flow),
                         Optional.empty()),

@@ -72,7 +72,7 @@ record SeenShot(List<FlowPair> cells, List<FrameTokens> tokens, Background backg
                 clip.read(0).height(),
                 new ArtifactRef("file:/index", "application/json", "1".repeat(64), 1),
                 List.of());
-        FramePairing pairing = FramePairing.of(video, PipelineConfig.DEFAULT);
+        FramePairing pairing = new FramePairing(video.frames(), 1, false);
         List<byte[]> flow = StepRecords.of(
                 new FlowStep(video, all, pairing, clip, () -> new DisFlow(PipelineConfig.DEFAULT.flow())), all);
         List<FlowPair> cells = StepRecords.of(new CoarseFlow(StepRecords.open(flow), pairing), all).stream()
