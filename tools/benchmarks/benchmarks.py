@@ -37,7 +37,7 @@ from typing import Any
 import benchmark_scores
 from benchmark_copies import COPIES
 from benchmark_generated import SCENES
-from benchmark_loop import loop
+from benchmark_loop import loop, street_loop
 from benchmark_runs import RUNS, SAM, Runs
 from benchmark_scores import DEFAULT, ORIGINAL, Comparison, Row, Scores
 from benchmark_sets import SETS, evaluate, evaluations, scores
@@ -175,6 +175,7 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     "paired-speed": paired_speed,
     "loop": loop,
+    "street-loop": street_loop,
     "transformers": lambda runs: printed(sys.executable, "tools/benchmarks/transformers_speed.py", runs.data),
     "long-video": partial(script, "long_video", "--frames 400 -- --set features.model=motion"),
     "idle-footage": partial(script, "idle_footage", "--size 428x240"),

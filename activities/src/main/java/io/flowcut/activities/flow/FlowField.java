@@ -39,6 +39,20 @@ public record FlowField(int width, int height, float[] vectors) {
                 .times((float) size.width() / width, (float) size.height() / height);
     }
 
+    /** This motion, and then another one on the same grid. */
+    public FlowField then(FlowField next) {
+        BilinearSampler sampler = new BilinearSampler(next.width, next.height);
+        float[] sum = vectors.clone();
+        for (int y = 0, i = 0; y < height; y++) {
+            for (int x = 0; x < width; x++, i += 2) {
+                sampler.moveTo(x + sum[i], y + sum[i + 1]);
+                sum[i] += sampler.value(next.vectors, 2, 0);
+                sum[i + 1] += sampler.value(next.vectors, 2, 1);
+            }
+        }
+        return new FlowField(width, height, sum);
+    }
+
     /** Length of a vector. {@link Math#hypot} takes twice as long, for numbers that no flow has. */
     public static double length(double x, double y) {
         return Math.sqrt(x * x + y * y);

@@ -14,13 +14,13 @@ import org.bytedeco.opencv.opencv_video.VariationalRefinement;
 
 /**
  * A network's flow, fitted to the images by the variational refinement with which DIS ends (Brox et al., High Accuracy Optical Flow Estimation Based on a
- * Theory for Warping, ECCV 2004). FlowCut believes motion where the flow explains the images better than the camera does. A network finds large motion, but
- * works on cells of eight pixels, and so fails that test at outlines and on slow objects. Not thread-safe.
+ * Theory for Warping, ECCV 2004). FlowCut believes motion where the flow explains the images, and where it leads back to its start. The local errors of a
+ * network count against both. Not thread-safe.
  */
 public final class VariationalFlow implements FlowEstimator {
     /** To be raised when the same fields and images give others. */
     private static final int VERSION = 1;
-    /** Each pass corrects about a pixel of its own size, so it goes from coarse to fine. */
+    /** From coarse to fine, and up to the half size at which DIS stops too. */
     private static final int[] REDUCTIONS = {4, 2};
     /** Sides below this are not reduced further. */
     private static final int SMALLEST_SIDE = 8;

@@ -168,7 +168,8 @@ public final class PlaneFilter {
         }
     }
 
-    private static float[] difference(byte[] picture, byte[] seen) {
+    /** The same for two images as they are. */
+    public static float[] difference(byte[] picture, byte[] seen) {
         float[] difference = new float[picture.length / 3];
         for (int i = 0, p = 0; i < difference.length; i++, p += 3) {
             int sum = Math.abs((picture[p] & 0xff) - (seen[p] & 0xff))

@@ -1,6 +1,9 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
@@ -14,6 +17,8 @@ import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
@@ -25,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +45,37 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
         return new Planner(config, proposers, SamStages.of(config, proposers, networks));
     }
 
+    /** The plan before a job has begun, when classes are known unless they are in a file. */
     public VideoPlan plan() {
+        ClassesConfig classes = config.classes();
+        return plan(namesTracks(
+                () -> classes.file().isPresent() ? List.of() : Definition.all(ClassNames.split(classes.names()))));
+    }
+
+    /** The plan of a job, whose classes are stored. */
+    VideoPlan plan(ArtifactStore store) {
+        return plan(namesTracks(() -> storedClasses(store)));
+    }
+
+    /** Whether an encoder has to name the tracks. */
+    public boolean namesTracks(Supplier<List<Definition>> wanted) {
+        return config.method().namesTracks() && ownClasses(wanted).isEmpty();
+    }
+
+    /** The classes by which tracks are chosen: the wanted ones if the only proposer knows them all, and otherwise none. */
+    List<Definition> ownClasses(Supplier<List<Definition>> wanted) {
+        List<Definition> listed = config.classes().byText() && proposers.size() == 1 ? wanted.get() : List.of();
+        return proposers.stream().allMatch(proposer -> proposer.knows(listed)) ? listed : List.of();
+    }
+
+    List<Definition> storedClasses(ArtifactStore store) {
+        return config.classes()
+                .definitions()
+                .map(stored -> ClassDefinitions.read(store, stored).classes())
+                .orElse(List.of());
+    }
+
+    private VideoPlan plan(boolean namesTracks) {
         List<String> flow = hasFlow() ? List.of(Step.FLOW.label()) : List.of();
         List<VideoPlan.Stage> stages = new ArrayList<>(List.of(shared(Step.PROBE, Scope.VIDEO, List.of())));
         if (hasFlow()) {
@@ -66,7 +102,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
             matched.add(Step.CRF.label());
         }
         stages.add(shared(Step.MATCHING, Scope.VIDEO, matched));
-        if (config.method().namesTracks()) {
+        if (namesTracks) {
             stages.add(shared(Step.EMBEDDINGS, Scope.VIDEO, List.of(Step.MATCHING.label())));
             stages.add(shared(Step.CLASSES, Scope.VIDEO, List.of(Step.MATCHING.label(), Step.EMBEDDINGS.label())));
         }

@@ -3,12 +3,16 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassDefinitions.Definition;
+import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.segment.Segmenter;
@@ -24,6 +28,7 @@ import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
@@ -33,8 +38,10 @@ import java.util.BitSet;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -105,12 +112,56 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
             // It refines the weakest proposers, so its tracks take the last place for all of them.
             parts.add(new SamTracks(host, video, work, progress).join(beforeSam()));
         }
-        MatchingResult combined = together(proposers, parts, revision, shots);
+        MatchingResult whole = together(proposers, parts, revision, shots);
+        List<Proposer.Classes> known =
+                all.stream().map(proposer -> proposer.classes(host.store())).toList();
+        List<Definition> wanted = work.planner().ownClasses(() -> work.planner().storedClasses(host.store()));
+        MatchingResult combined = wanted.isEmpty()
+                ? whole
+                : ofClasses(whole, DetectorClasses.match(wanted, known.get(0).names()), shots);
         Set<String> used = new HashSet<>();
         if (!parts.contains(combined)) {
             VideoTracks.forEach(host.store(), combined.tracks(), progress, track -> used.add(track.className()));
         }
-        return named(combined, all, used.contains(ClassNames.NONE));
+        return named(
+                combined,
+                wanted.isEmpty()
+                        ? known
+                        : List.of(new Proposer.Classes(known.get(0).namedBy(), Definition.names(wanted))),
+                used.contains(ClassNames.NONE),
+                whole.trackCount() - combined.trackCount());
+    }
+
+    /**
+     * Chooses among finished tracks, so that an object whose class wavers keeps all its masks.
+     *
+     * @param names the class of the labels for each of the proposer's classes that is wanted
+     */
+    private MatchingResult ofClasses(MatchingResult matched, Map<String, String> names, List<Integer> shots) {
+        PipelineConfig config = work.keys().config();
+        boolean keepsOthers = config.classes().keepUnnamed();
+        return new VideoMatching(host.store())
+                .combine(
+                        video,
+                        List.of(matched),
+                        List.of(),
+                        shots,
+                        config.matching(),
+                        Json.text(List.of(new TreeMap<>(names), keepsOthers)),
+                        (found, spill) -> {
+                            List<Track> chosen = new ArrayList<>();
+                            for (Track track : found.get(0)) {
+                                Optional<TrackClass> named = Optional.ofNullable(track.named())
+                                        .flatMap(own -> Optional.ofNullable(names.get(track.className()))
+                                                .map(name -> new TrackClass(name, own.score())));
+                                if (named.isPresent() || keepsOthers) {
+                                    chosen.add(new Track(
+                                            chosen.size() + 1, track.score(), track.masks(), named.orElse(null)));
+                                }
+                            }
+                            return Lineage.carry(chosen, found);
+                        },
+                        progress);
     }
 
     /** @param parts the tracks of the proposers, in their order */
@@ -241,11 +292,9 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
     }
 
     /** @param unnamed whether a track has no class */
-    private MatchingResult named(MatchingResult matched, List<Proposer> proposers, boolean unnamed) {
-        List<Proposer.Classes> naming = proposers.stream()
-                .map(proposer -> proposer.classes(host.store()))
-                .filter(own -> !own.names().isEmpty())
-                .toList();
+    private MatchingResult named(MatchingResult matched, List<Proposer.Classes> known, boolean unnamed, int leftOut) {
+        List<Proposer.Classes> naming =
+                known.stream().filter(own -> !own.names().isEmpty()).toList();
         if (naming.isEmpty()) {
             return matched;
         }
@@ -260,6 +309,6 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                 new ClassDefinitions(classes, List.of()).store(host.store()),
                 JsonLines.store(host.store(), List.of()),
                 matched.chunks(),
-                0));
+                leftOut));
     }
 }

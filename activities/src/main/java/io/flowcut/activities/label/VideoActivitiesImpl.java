@@ -84,7 +84,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
         return VideoSteps.call(video.video(), progress -> {
             PipelineConfig config =
                     VideoWork.of(video.video().view(), video.config(), networks).suitedSettings(host, progress);
-            return new Planned(Planner.of(config, networks).plan(), config);
+            return new Planned(Planner.of(config, networks).plan(store), config);
         });
     }
 
@@ -104,7 +104,7 @@ public final class VideoActivitiesImpl implements VideoActivities {
                     missing.add(chunk);
                 }
             });
-            return new ChunksMissing(List.copyOf(missing), work.emptyStats());
+            return new ChunksMissing(List.copyOf(missing), work.emptyStats(store));
         });
     }
 

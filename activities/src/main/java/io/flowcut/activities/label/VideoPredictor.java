@@ -42,7 +42,7 @@ public record VideoPredictor(Host host, Networks networks, VideoProber prober, P
         for (FrameRange frames : work.keys().chunks()) {
             ChunkRequest chunk = new ChunkRequest(video.view(), frames, config);
             if (!work.ofFirstPass(frames).allMatch(key -> host.store().has(key.hex()))) {
-                if (work.keys().hasFlow()) {
+                if (work.planner().hasFlow()) {
                     chunks.estimateFlow(chunk, progress);
                 }
                 chunks.run(Step.PREDICT.label(), chunk, progress);

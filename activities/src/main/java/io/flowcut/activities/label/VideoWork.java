@@ -35,7 +35,11 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
     static VideoWork of(VideoInfo view, PipelineConfig config, Networks networks) {
         Planner planner = Planner.of(config, networks);
         if (!planner.hasFlow()) {
-            return new VideoWork(new VideoKeys(view, config, "", "", planner.hasShots()), planner, List.of());
+            String own = planner.proposers().stream()
+                    .flatMap(proposer -> proposer.ownFlow().stream())
+                    .findFirst()
+                    .orElse("");
+            return new VideoWork(new VideoKeys(view, config, own, "", planner.hasShots()), planner, List.of());
         }
         List<ModelUse> shipped = config.method().usesObjectness()
                 ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
@@ -158,8 +162,8 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
     }
 
     /** The statistics of all stages before any work, with the models that they compute with. */
-    List<StepStats> emptyStats() {
-        return planner.plan().stages().stream()
+    List<StepStats> emptyStats(ArtifactStore store) {
+        return planner.plan(store).stages().stream()
                 .map(VideoPlan.Stage::name)
                 .map(name ->
                         StepStats.timed(name, 0).with(models(name).distinct().toList()))

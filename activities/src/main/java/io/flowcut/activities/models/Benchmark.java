@@ -145,19 +145,19 @@ public final class Benchmark {
      */
     public Result runHead(Network<Graph> head, ModelRuntime runtime) {
         return measure(runtime, Engines.ONNX_RUNTIME, () -> {
-            Supplier<List<Tensor>> call = onRandomTokens(
-                    head, ROWS, COLUMNS, ShippedModel.OBJECTNESS.card().dimension());
+            List<Tensor> inputs = withRandomTokens(
+                    ROWS, COLUMNS, ShippedModel.OBJECTNESS.card().dimension());
+            Supplier<List<Tensor>> call = () -> TensorNetwork.outputs(head, inputs);
             return new Work(1, true, () -> sorted(call.get()), () -> masks(call.get(), ROWS, COLUMNS));
         });
     }
 
-    private Supplier<List<Tensor>> onRandomTokens(Network<Graph> head, int rows, int columns, int channels) {
+    private List<Tensor> withRandomTokens(int rows, int columns, int channels) {
         float[] tokens = Layer.Start.normal(1).values(new SplittableRandom(1), rows * columns * channels);
-        List<Tensor> inputs = List.of(
+        return List.of(
                 new ImageTensor(ShippedModel.INSTANCES.card().input())
                         .of(List.of(frame), SoloHead.PATCH * rows, SoloHead.PATCH * columns),
                 new Tensor(new long[] {1, (long) rows * columns, channels}, tokens));
-        return () -> head.run("a frame", graph -> graph.run(inputs));
     }
 
     private static InstanceMasks masks(List<Tensor> outputs, int rows, int columns) {
@@ -182,11 +182,8 @@ public final class Benchmark {
                     .length(2);
             int rows = sizes.height() / SoloHead.PATCH;
             int columns = sizes.width() / SoloHead.PATCH;
-            return masks(
-                    onRandomTokens(runtime.network(graph.toString(), head), rows, columns, channels)
-                            .get(),
-                    rows,
-                    columns);
+            List<Tensor> inputs = SoloGraph.headInputs(withRandomTokens(rows, columns, channels), 0);
+            return masks(TensorNetwork.outputs(runtime.network(graph.toString(), head), inputs), rows, columns);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.flowcut.activities.objects;
 
 import io.flowcut.workflows.video.Box;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -12,6 +15,7 @@ import java.util.function.IntPredicate;
  */
 public record BinaryMask(int width, int height, byte[] pixels) {
     private static final byte OPEN = 2;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     public BinaryMask {
         if (width < 1 || height < 1 || pixels.length != (long) width * height) {
@@ -58,10 +62,19 @@ public record BinaryMask(int width, int height, byte[] pixels) {
 
     public int area() {
         int area = 0;
-        for (byte pixel : pixels) {
-            area += pixel;
+        int i = 0;
+        for (; i + Long.BYTES <= pixels.length; i += Long.BYTES) {
+            area += Long.bitCount(eight(pixels, i));
+        }
+        for (; i < pixels.length; i++) {
+            area += pixels[i];
         }
         return area;
+    }
+
+    /** Eight pixels in a row, to be counted at once. */
+    static long eight(byte[] pixels, int first) {
+        return (long) LONGS.get(pixels, first);
     }
 
     /** Fills holes in place: 4-connected regions outside the mask that do not touch the border of the image. */

@@ -47,11 +47,23 @@ public record BoxedMask(Box box, BinaryMask inside) {
         Box both = box.within(other.box);
         int shared = 0;
         for (int y = both.top(); y < both.bottom(); y++) {
-            for (int x = both.left(); x < both.right(); x++) {
-                shared += has(x, y) && other.has(x, y) ? 1 : 0;
-            }
+            int own = (y - box.top()) * box.width() + both.left() - box.left();
+            int theirs = (y - other.box.top()) * other.box.width() + both.left() - other.box.left();
+            shared += common(inside.pixels(), own, other.inside.pixels(), theirs, both.width());
         }
         return shared == 0 ? 0 : (double) shared / (inside.area() + other.inside.area() - shared);
+    }
+
+    private static int common(byte[] one, int inOne, byte[] other, int inOther, int length) {
+        int shared = 0;
+        int i = 0;
+        for (; i + Long.BYTES <= length; i += Long.BYTES) {
+            shared += Long.bitCount(BinaryMask.eight(one, inOne + i) & BinaryMask.eight(other, inOther + i));
+        }
+        for (; i < length; i++) {
+            shared += one[inOne + i] & other[inOther + i];
+        }
+        return shared;
     }
 
     /** Its pixels in a frame of this size, which may be none. */

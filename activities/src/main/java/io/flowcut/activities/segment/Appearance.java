@@ -9,6 +9,7 @@ import io.flowcut.activities.segment.crf.ColourMeter;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * An embedding of an object by its colours, from top to bottom, which tells a red shirt above blue trousers from the reverse. It holds the
@@ -31,6 +32,9 @@ public final class Appearance {
     /** Values are rounded to so many steps, for they are stored as text. */
     private static final float STEPS = 128;
 
+    private static final double[] CHROMA =
+            IntStream.range(0, 256).mapToDouble(Appearance::chroma).toArray();
+
     private Appearance() {}
 
     /** An object with its mask in an image as the tracker gets it: with its embedding, and at the size of the video. */
@@ -42,18 +46,18 @@ public final class Appearance {
 
     public static Embedding of(RgbImage image, BoxedMask mask) {
         Box box = mask.box();
-        byte[] lab = ColourMeter.lab(image, box);
         int step = (int) Math.ceil(Math.sqrt(mask.inside().area() / SAMPLES));
+        RgbImage sample = sample(image, box, step);
+        byte[] lab = ColourMeter.lab(sample, new Box(0, 0, sample.width(), sample.height()));
         double[][] stripes = new double[STRIPES][BINS];
-        for (int y = 0; y < box.height(); y += step) {
-            for (int x = 0; x < box.width(); x += step) {
-                int pixel = y * box.width() + x;
-                if (mask.inside().pixels()[pixel] != 0) {
+        for (int y = 0, at = 0; y < box.height(); y += step) {
+            for (int x = 0; x < box.width(); x += step, at += 3) {
+                if (mask.inside().pixels()[y * box.width() + x] != 0) {
                     count(
                             stripes[y * STRIPES / box.height()],
-                            (lab[3 * pixel] & 0xff) / 255.0 * (LIGHTNESS_BINS - 1),
-                            chroma(lab[3 * pixel + 1]),
-                            chroma(lab[3 * pixel + 2]));
+                            (lab[at] & 0xff) / 255.0 * (LIGHTNESS_BINS - 1),
+                            CHROMA[lab[at + 1] & 0xff],
+                            CHROMA[lab[at + 2] & 0xff]);
                 }
             }
         }
@@ -67,9 +71,22 @@ public final class Appearance {
         return Embedding.of(roots);
     }
 
+    /** Every so many rows and columns of a box. */
+    private static RgbImage sample(RgbImage image, Box box, int step) {
+        int width = (box.width() + step - 1) / step;
+        int height = (box.height() + step - 1) / step;
+        byte[] pixels = new byte[3 * width * height];
+        for (int y = box.top(), at = 0; y < box.bottom(); y += step) {
+            for (int x = box.left(); x < box.right(); x += step, at += 3) {
+                System.arraycopy(image.pixels(), 3 * (y * image.width() + x), pixels, at, 3);
+            }
+        }
+        return new RgbImage(width, height, pixels);
+    }
+
     /** Most things are nearly grey, so the bins are narrow there. */
-    private static double chroma(byte value) {
-        double away = Math.max(-1, Math.min(1, ((value & 0xff) - GREY) / VIVID));
+    private static double chroma(int value) {
+        double away = Math.max(-1, Math.min(1, (value - GREY) / VIVID));
         return (CHROMA_BINS - 1) * (1 + Math.signum(away) * Math.pow(Math.abs(away), 0.7)) / 2;
     }
 

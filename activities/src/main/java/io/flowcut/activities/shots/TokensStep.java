@@ -151,12 +151,12 @@ public final class TokensStep implements FrameStep<TokensStep.Input> {
     }
 
     /** The tokens of an image with nothing but their colours. */
-    static FrameTokens coloursOf(RgbImage image) {
+    public static FrameTokens coloursOf(RgbImage image) {
         FrameSize size = image.size().within(FrameTokens.LONGEST);
         int columns = size.width();
         int rows = size.height();
         float[] colours = colours(PlaneFilter.pixels(image, columns, rows), columns, rows, rows, columns);
-        return new FrameTokens(rows, columns, colours, new float[0], new float[0], new float[0]);
+        return new FrameTokens(rows, columns, colours, new float[rows * columns], new float[0], new float[0]);
     }
 
     /** Mean and deviation of the Lab colours of each token. */

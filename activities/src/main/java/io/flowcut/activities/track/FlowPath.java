@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
@@ -40,16 +39,6 @@ public final class FlowPath {
     public static Optional<FlowField> chain(List<Motion> steps, Function<FlowPair, Optional<FlowField>> direction) {
         Stream<FlowField> fields =
                 steps.stream().map(Motion::flow).map(direction).flatMap(Optional::stream);
-        return fields.reduce((first, next) -> {
-            BilinearSampler sampler = new BilinearSampler(next.width(), next.height());
-            float[] sum = first.vectors().clone();
-            for (int i = 0; i < sum.length; i += 2) {
-                int row = i / 2 / first.width();
-                sampler.moveTo(i / 2 % first.width() + sum[i], row + sum[i + 1]);
-                sum[i] += sampler.value(next.vectors(), 2, 0);
-                sum[i + 1] += sampler.value(next.vectors(), 2, 1);
-            }
-            return new FlowField(first.width(), first.height(), sum);
-        });
+        return fields.reduce(FlowField::then);
     }
 }

@@ -145,7 +145,8 @@ final class KeyFrameTracking {
         }
         // Prompts say themselves where an object is hidden.
         int maxGap = rules.prompts() ? 1 : config.maxGap();
-        return new MaskInterpolation(keys.build().toArray(), partial, frames, maxGap).process(tracks, motions, spill);
+        return new MaskInterpolation(keys.build().toArray(), partial, frames, maxGap, rules.keepsUnlinked())
+                .process(tracks, motions, spill);
     }
 
     boolean isGiven(Track track) {

@@ -34,8 +34,13 @@ import java.util.stream.Stream;
  * @param keys the key frames, ascending
  * @param partial the indices of those that do not count as a step, since only some objects were looked for
  * @param maxGap the longest step from key frame to key frame that is filled
+ * @param mayJump whether a gap stays empty between two masks that both stand alone. An object that jumps about was elsewhere meanwhile
  */
-public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
+public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap, boolean mayJump) {
+    public MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
+        this(keys, partial, frames, maxGap, /* mayJump= */ false);
+    }
+
     /** Share of a mask that must remain beside those in front of it. */
     private static final double LEAST_VISIBLE = 0.3;
 
@@ -82,6 +87,12 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
         return filled;
     }
 
+    private static boolean standsAlone(List<TrackMask> masks, int index) {
+        int frame = masks.get(index).frame();
+        return (index == 0 || masks.get(index - 1).frame() < frame - 1)
+                && (index == masks.size() - 1 || masks.get(index + 1).frame() > frame + 1);
+    }
+
     private int steps(TrackMask before, TrackMask after) {
         int uncounted = partial.get(before.frame() + 1, after.frame()).cardinality();
         return after.frame() - before.frame() - uncounted;
@@ -126,7 +137,10 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
             int index = TrackMask.before(seen, key + 1);
             TrackMask before = index > 0 ? seen.get(index - 1) : null;
             TrackMask after = index < seen.size() ? seen.get(index) : null;
-            if (before != null && after != null && steps(before, after) <= maxGap) {
+            if (before != null
+                    && after != null
+                    && steps(before, after) <= maxGap
+                    && !(mayJump && standsAlone(seen, index - 1) && standsAlone(seen, index))) {
                 blend(owner, before, after);
                 return;
             }

@@ -56,7 +56,7 @@ final class ShotTracking implements AutoCloseable {
             Supplier<VideoMotion> motions) {
         this.view = view;
         this.config = config;
-        this.rules = rules;
+        this.rules = rules.under(config);
         this.count = count;
         this.spill = spill;
         this.records = records;

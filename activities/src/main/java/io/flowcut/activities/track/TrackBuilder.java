@@ -62,6 +62,7 @@ public final class TrackBuilder {
     private final TrackletLinker joiner;
     private final List<Tracklet> tracklets = new ArrayList<>();
     private final List<Fragment> finished = new ArrayList<>();
+    private final UnlinkedObjects unlinked = new UnlinkedObjects();
     private final Map<Identity, Tracklet> identified = new HashMap<>();
     private final NavigableMap<Integer, Homography> camera = new TreeMap<>();
     private int frames;
@@ -212,6 +213,8 @@ public final class TrackBuilder {
             if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
                 Track track = new Track(finished.size() + 1, score, one.masks(), one.named());
                 finished.add(new Fragment(track, one.settledTraits(), one.settledStirring()));
+            } else if (rules.keepsUnlinked() && one.meanMaskScore() >= rules.confident()) {
+                unlinked.add(new Track(1, one.meanMaskScore(), one.masks(), one.named()));
             }
             one.sightings().clear();
         }
@@ -242,10 +245,11 @@ public final class TrackBuilder {
                 .stream()
                         .filter(one -> one.track().score() >= config.minTrackScore())
                         .toList();
-        return ranked(
-                rules.count() > 0
-                        ? Individuals.of(kept, rules.count(), spill)
-                        : kept.stream().map(Fragment::track).toList());
+        List<Track> linked = rules.count() > 0
+                ? Individuals.of(kept, rules.count(), spill)
+                : kept.stream().map(Fragment::track).toList();
+        Stream<Track> others = unlinked.kept(linked, frames).filter(track -> track.score() >= config.minTrackScore());
+        return ranked(Stream.concat(linked.stream(), others).toList());
     }
 
     /** Numbers tracks from the best one on. */

@@ -10,8 +10,10 @@ import io.flowcut.workflows.config.PredictionConfig;
  * @param parts what it means when an object comes apart
  * @param count the individuals that the user has counted, in each region; 0 if that is not known
  * @param confident the score that a network's masks need to make a track. Weaker ones continue tracks, in both directions of time (after ByteTrack)
+ * @param keepsUnlinked whether confident objects get tracks however short these are ({@link UnlinkedObjects})
  */
-public record TrackingRules(Input input, int scorePower, Parts parts, int count, double confident) {
+public record TrackingRules(
+        Input input, int scorePower, Parts parts, int count, double confident, boolean keepsUnlinked) {
     public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
     public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
     public static final TrackingRules PROPAGATED = of(Input.PROPAGATED);
@@ -54,29 +56,40 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
     }
 
     private static TrackingRules of(Input input) {
-        return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT);
+        return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT, /* keepsUnlinked= */ false);
     }
 
     public TrackingRules joiningParts() {
-        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count, confident);
+        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count, confident, keepsUnlinked);
     }
 
     public TrackingRules dividing() {
-        return new TrackingRules(input, scorePower, Parts.DIVIDED, count, confident);
+        return new TrackingRules(input, scorePower, Parts.DIVIDED, count, confident, keepsUnlinked);
     }
 
     public TrackingRules withScorePower(int power) {
-        return new TrackingRules(input, power, parts, count, confident);
+        return new TrackingRules(input, power, parts, count, confident, keepsUnlinked);
     }
 
     public TrackingRules counting(int individuals) {
-        return new TrackingRules(input, scorePower, parts, individuals, confident);
+        return new TrackingRules(input, scorePower, parts, individuals, confident, keepsUnlinked);
     }
 
     /** A user who lowers the threshold of a model's masks wants more objects, so that of its tracks falls in proportion. */
     public TrackingRules withMinScore(double minScore) {
         double share = Math.min(1, minScore / PredictionConfig.DEFAULT.minScore());
-        return new TrackingRules(input, scorePower, parts, count, share * CONFIDENT);
+        return new TrackingRules(input, scorePower, parts, count, share * CONFIDENT, keepsUnlinked);
+    }
+
+    public TrackingRules keepingUnlinked() {
+        return new TrackingRules(input, scorePower, parts, count, confident, /* keepsUnlinked= */ true);
+    }
+
+    /** A user who has counted the objects, or has asked for longer tracks, wants no short ones. */
+    TrackingRules under(MatchingConfig given) {
+        boolean keeps =
+                keepsUnlinked && count == 0 && given.minTrackFrames() <= MatchingConfig.DEFAULT.minTrackFrames();
+        return new TrackingRules(input, scorePower, parts, count, confident, keeps);
     }
 
     boolean joinsParts() {

@@ -73,7 +73,7 @@ public record VideoMatching(ArtifactStore store) {
         Sha256 masks = new Sha256();
         sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
         String key = StepKey.of(STEP, VERSION)
-                .input(masks.hex())
+                .input(masks.hex() + (rules.keepsUnlinked() ? " unlinked " + UnlinkedObjects.VERSION : ""))
                 .input(video.source().videoId())
                 .input(ObjectCount.identity(rules.count(), video))
                 .config(config)

@@ -243,4 +243,19 @@ class KeyFrameTrackingTest {
                 .singleElement()
                 .satisfies(track -> assertFollows(track, t -> Scene.box(60, 20)));
     }
+
+    @Test
+    void aBriefObjectOfAModelIsKeptIfItIsSureAndOtherwiseTakenForAFlicker() {
+        FrameObject steady = person(Scene.box(10, 20), 0.9, RED);
+        for (double score : new double[] {0.6, 0.9}) {
+            FrameObject brief = person(Scene.box(60, 20), score, BLUE);
+
+            assertThat(track(
+                            TrackingRules.PROPAGATED.keepingUnlinked(),
+                            97,
+                            0,
+                            t -> t == 40 ? List.of(steady, brief) : List.of(steady)))
+                    .hasSize(score > 0.8 ? 2 : 1);
+        }
+    }
 }

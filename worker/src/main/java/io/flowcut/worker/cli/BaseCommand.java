@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelPaths;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.Evaluation;
@@ -113,7 +114,8 @@ abstract class BaseCommand implements Callable<Integer> {
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
         return UnknownClasses.cover(
-                registry.forLabelling(given, model -> fetch(registry, model, store.apply(given.storage()))),
+                ModelPaths.resolve(
+                        registry.forLabelling(given, model -> fetch(registry, model, store.apply(given.storage())))),
                 this::note);
     }
 

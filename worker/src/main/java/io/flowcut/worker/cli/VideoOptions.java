@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -218,7 +219,8 @@ final class VideoOptions {
 
     /** A model's folder by a path that other workers understand as well. */
     static String forAllWorkers(String model) {
-        boolean folder = !model.contains(":") && (model.contains("/") || Files.isDirectory(Path.of(model)));
+        boolean folder = !model.contains(":")
+                && (model.contains("/") || Files.isDirectory(Path.of(model)) || model.equals(ModelDescription.GRAPH));
         return folder ? Path.of(model).toAbsolutePath().normalize().toString() : model;
     }
 
@@ -226,6 +228,7 @@ final class VideoOptions {
     static boolean suggestCompleteLabels(PipelineConfig config) {
         return config.classes().byText()
                 && !config.detector().named()
+                && !config.prediction().named()
                 && !config.prompts().given();
     }
 

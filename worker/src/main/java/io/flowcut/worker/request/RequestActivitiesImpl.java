@@ -9,6 +9,7 @@ import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelPaths;
 import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.AssemblyRun;
 import io.flowcut.worker.experiments.JobRun;
@@ -147,7 +148,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     private PipelineConfig withModel(PipelineConfig given) {
         RegisteredModels registry = new RegisteredModels(environment);
         FlowCutConfig fetched = registry.forLabelling(worker.with(given), model -> registry.fetch(model, storage));
-        return UnknownClasses.cover(fetched, log::info).pipeline();
+        return UnknownClasses.cover(ModelPaths.resolve(fetched), log::info).pipeline();
     }
 
     /**

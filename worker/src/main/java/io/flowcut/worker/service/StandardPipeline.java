@@ -5,6 +5,8 @@ import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.FrameWorkers;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.label.ChunkActivitiesImpl;
 import io.flowcut.activities.label.ClassActivitiesImpl;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
@@ -119,7 +121,12 @@ public class StandardPipeline implements Pipeline {
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
         Consumer<PipelineConfig> check = run -> {
             checkModels(run, networks);
-            if (run.method().namesTracks()) {
+            if (Planner.of(run, networks)
+                    .namesTracks(() -> run.classes()
+                            .definitions()
+                            .map(stored -> ClassDefinitions.read(store, stored).classes())
+                            .orElseGet(() ->
+                                    ClassFile.of(storage.files(), run.classes().names())))) {
                 checkEncoder(encoders.apply(run.classes()), runtime);
             }
         };

@@ -85,11 +85,7 @@ public record FrameRunner(FrameWorkers workers) {
             AtomicLong calls = new AtomicLong();
             List<byte[]> records = step.apply(done -> progress.done(
                     new StepStats(key.step(), done, 0, time.seconds()), new Work(counted, calls.incrementAndGet(), 0)));
-            store.write(key.hex(), out -> {
-                for (byte[] record : records) {
-                    Records.append(out, record);
-                }
-            });
+            Records.write(store, key.hex(), records);
             progress.stored();
             return new StepStats(key.step(), frames.size(), 0, time.seconds());
         } catch (OutOfMemoryError e) {

@@ -47,6 +47,15 @@ public final class Records implements AutoCloseable {
         out.write(record);
     }
 
+    /** Stores finished records under a key. */
+    public static void write(RecordStore store, String key, Iterable<byte[]> records) {
+        store.write(key, out -> {
+            for (byte[] record : records) {
+                append(out, record);
+            }
+        });
+    }
+
     private static int checksum(byte[] record) {
         CRC32C checksum = new CRC32C();
         checksum.update(record);

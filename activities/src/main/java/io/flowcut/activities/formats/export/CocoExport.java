@@ -1,6 +1,7 @@
 package io.flowcut.activities.formats.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
@@ -9,10 +10,14 @@ import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Split;
+import io.flowcut.activities.video.input.Photographs;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +56,8 @@ final class CocoExport {
     static long write(Export export) {
         if (export.isFile(".json")) {
             export.noteIgnoredPixels();
-            return export.toJson(CocoExport::write);
+            Map<String, String> photographs = photographs(export);
+            return export.toJson((dataset, json) -> write(dataset, photographs, json));
         }
         return export.toImageFolder((images, folder) -> {
             LabelledDataset all = export.dataset();
@@ -63,14 +69,39 @@ final class CocoExport {
                 LabelledDataset part =
                         DatasetPart.of(all, video -> sideOf.apply(video).equals(side));
                 objects += export.toJson(
-                        folder, "annotations/instances_" + side + ".json", (whole, json) -> write(part, json));
+                        folder,
+                        "annotations/instances_" + side + ".json",
+                        (whole, json) -> write(part, Map.of(), json));
             }
             return objects;
         });
     }
 
+    /** By the names of the videos that are single images, the paths of these below the folder that holds them all. */
+    private static Map<String, String> photographs(Export export) {
+        List<LabelledVideo> single = export.dataset().videos().stream()
+                .filter(video -> video.frames() == 1)
+                .toList();
+        Map<String, String> paths = new HashMap<>();
+        if (!single.isEmpty()) {
+            export.images().with(images -> {
+                single.forEach(video -> images.source(video)
+                        .map(source -> Location.of(source.uri()))
+                        .filter(Photographs::isNamedLikeOne)
+                        .ifPresent(file -> paths.put(video.name(), String.join("/", file.names()))));
+                return paths.size();
+            });
+        }
+        int folder = StringUtils.getCommonPrefix(paths.values().toArray(String[]::new))
+                        .lastIndexOf('/')
+                + 1;
+        paths.replaceAll((video, path) -> path.substring(folder));
+        return paths;
+    }
+
     /** Ids count from 1. */
-    private static long write(LabelledDataset dataset, JsonGenerator json) throws IOException {
+    private static long write(LabelledDataset dataset, Map<String, String> photographs, JsonGenerator json)
+            throws IOException {
         YouTubeVisWriter.begin(json, YouTubeVisWriter.Info.of(dataset), dataset.categories());
         for (LabelledVideo video : dataset.videos()) {
             Rle ignored = dataset.coverage(video).ignored();
@@ -83,7 +114,12 @@ final class CocoExport {
             List<String> names = dataset.frameNames(video);
             for (int frame : dataset.labelledFrames(video)) {
                 json.writePOJO(new Image(
-                        firstImage + frame, names.get(frame), video.width(), video.height(), video.index() + 1, frame));
+                        firstImage + frame,
+                        photographs.getOrDefault(video.name(), names.get(frame)),
+                        video.width(),
+                        video.height(),
+                        video.index() + 1,
+                        frame));
             }
             firstImage += video.frames();
         }

@@ -11,6 +11,7 @@ import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -47,6 +48,7 @@ public final class FrameModel implements InstanceModel {
     private final Summary summary;
     private final int height;
     private final int width;
+    private final int instances;
     private final Network<Graph> network;
 
     /** Where there is one, {@link #network} is only the backbone. */
@@ -55,16 +57,12 @@ public final class FrameModel implements InstanceModel {
     private final Masks masks;
 
     private FrameModel(
-            Summary summary,
-            int height,
-            int width,
-            Network<Graph> network,
-            Optional<Network<Graph>> head,
-            Masks masks) {
+            Summary summary, NetworkConfig sizes, Network<Graph> network, Optional<Network<Graph>> head, Masks masks) {
         this.head = head;
         this.summary = summary;
-        this.height = height;
-        this.width = width;
+        height = sizes.height();
+        width = sizes.width();
+        instances = SoloGraph.instances(sizes);
         this.network = network;
         this.masks = masks;
     }
@@ -95,20 +93,14 @@ public final class FrameModel implements InstanceModel {
         NetworkConfig sizes = ModelDescription.read(folder).network();
         Path graph = folder.resolve(ModelDescription.GRAPH);
         if (!summary.staged()) {
-            return new FrameModel(
-                    summary, sizes.height(), sizes.width(), runtime.network(name, graph), Optional.empty(), masks);
+            return new FrameModel(summary, sizes, runtime.network(name, graph), Optional.empty(), masks);
         }
         try (WorkFolder work = new WorkFolder()) {
             Path backbone = work.path().resolve("backbone.onnx");
             Path head = work.path().resolve("head.onnx");
             SoloGraph.divide(graph, sizes, backbone, head);
             return new FrameModel(
-                    summary,
-                    sizes.height(),
-                    sizes.width(),
-                    runtime.network(name, backbone),
-                    Optional.of(runtime.network(name, head)),
-                    masks);
+                    summary, sizes, runtime.network(name, backbone), Optional.of(runtime.network(name, head)), masks);
         }
     }
 
@@ -117,26 +109,35 @@ public final class FrameModel implements InstanceModel {
         ImageTensor input = new ImageTensor(ShippedModel.INSTANCES.card().input());
         return head.map(second -> new Stages() {
             @Override
-            public Tensor tokens(RgbImage image) {
-                Tensor tokens = network.run("a frame", graph -> graph.run(image.pixels(), 1, height, width, 3))
-                        .get(1);
-                return new Tensor(
-                        new long[] {height / SoloHead.PATCH, width / SoloHead.PATCH, tokens.length(2)},
-                        tokens.values());
+            public List<Tensor> tokens(List<RgbImage> images) {
+                Tensor all = run(images).get(1);
+                long[] grid = {height / SoloHead.PATCH, width / SoloHead.PATCH, all.length(2)};
+                return IntStream.range(0, images.size())
+                        .mapToObj(i -> new Tensor(grid, all.item(i).values()))
+                        .toList();
             }
 
             @Override
-            public List<FrameObject> objects(
-                    RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore) {
-                long[] inRow = {1, (long) tokens.length(0) * tokens.length(1), tokens.length(2)};
-                List<Tensor> inputs =
-                        List.of(input.of(List.of(image), height, width), new Tensor(inRow, tokens.values()));
-                List<Tensor> outputs = second.run("a frame", graph -> graph.run(inputs));
+            public List<List<FrameObject>> objects(List<Encoded> images, Reading reading) {
+                double minScore = reading.minScore();
+                Tensor any = images.get(0).tokens();
+                long[] inRows = {images.size(), (long) any.length(0) * any.length(1), any.length(2)};
+                List<Tensor> inputs = List.of(
+                        input.of(images.stream().map(Encoded::image).toList(), height, width),
+                        new Tensor(
+                                inRows,
+                                Tensor.concat(images.stream()
+                                                .map(Encoded::tokens)
+                                                .toList())
+                                        .values()));
+                List<Tensor> outputs = TensorNetwork.outputs(second, SoloGraph.headInputs(inputs, minScore));
                 MaskLogits logits = MaskLogits.of(outputs, summary.finalMasks());
-                Map<Integer, FrameObject> found = refined
-                        ? logits.masks(0, minScore, whole)
-                        : logits.masks(0, minScore, whole.width(), whole.height());
-                return read(outputs, minScore, frame -> found).get(0);
+                return read(outputs, minScore, frame -> {
+                    RgbImage whole = images.get(frame).whole();
+                    return reading.refined()
+                            ? logits.masks(frame, minScore, whole)
+                            : logits.masks(frame, minScore, whole.width(), whole.height());
+                });
             }
         });
     }
@@ -154,13 +155,18 @@ public final class FrameModel implements InstanceModel {
 
     /** The instances of frames of one size, as disjoint masks of the given size. */
     private List<List<FrameObject>> predict(List<RgbImage> frames, int maskWidth, int maskHeight, double minScore) {
-        RgbImage first = frames.get(0);
-        byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
-        List<Tensor> ofNetwork = network.run(
-                frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
-        List<Tensor> outputs = head.map(second -> second.run(frames.size() + " frames", graph -> graph.run(ofNetwork)))
+        List<Tensor> ofNetwork = run(frames);
+        List<Tensor> outputs = head.map(
+                        second -> TensorNetwork.outputs(second, SoloGraph.headInputs(ofNetwork, /* minScore= */ 0)))
                 .orElse(ofNetwork);
         return read(outputs, minScore, frame -> masks.of(outputs, frame, minScore, maskWidth, maskHeight));
+    }
+
+    private List<Tensor> run(List<RgbImage> frames) {
+        RgbImage first = frames.get(0);
+        byte[] pixels = Bytes.concat(frames.stream().map(RgbImage::pixels).toArray(byte[][]::new));
+        return network.run(
+                frames.size() + " frames", graph -> graph.run(pixels, frames.size(), first.height(), first.width(), 3));
     }
 
     private List<List<FrameObject>> read(
@@ -175,10 +181,12 @@ public final class FrameModel implements InstanceModel {
     }
 
     private void warnIfFull(Tensor scores, double minScore) {
-        int room = scores.length(1);
-        boolean full = IntStream.range(0, scores.length(0))
-                .anyMatch(frame -> scores.values()[frame * room + (int) (FULL * room)]
-                        > Math.max(minScore, PredictionConfig.DEFAULT.minScore()));
+        int given = scores.length(1);
+        int room = head.isPresent() ? instances : given;
+        boolean full = (int) (FULL * room) < given
+                && IntStream.range(0, scores.length(0))
+                        .anyMatch(frame -> scores.values()[frame * given + (int) (FULL * room)]
+                                > Math.max(minScore, PredictionConfig.DEFAULT.minScore()));
         if (full && !warned.getAndSet(true)) {
             LOG.warn(
                     "the model finds at most {} objects in a frame, and there may be more; train it with a higher network.queries",

@@ -38,17 +38,14 @@ record GuidedUpsampling(int radius) {
 
     /** The probability of each pixel of an image, from logits that were interpolated to its size. */
     float[] probabilities(RgbImage image, float[] logits) {
-        float[] soft = new float[logits.length];
-        for (int i = 0; i < soft.length; i++) {
-            soft[i] = 1 / (1 + (float) Math.exp(-logits[i] / TEMPERATURE));
-        }
+
         // The smaller copy of a narrow image must not be empty.
         int full = Math.min(radius, Math.min(image.width(), image.height()));
         int reduced = Math.min(full, REDUCED_RADIUS);
         double scale = (2.0 * reduced + 1) / (2 * full + 1);
         try (Mat guide = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3);
                 GuidedFilter filter = opencv_ximgproc.createGuidedFilter(guide, reduced, NOISE_VARIANCE, scale);
-                Mat given = PlaneFilter.mat(soft, image.width(), image.height(), 1);
+                Mat given = softened(PlaneFilter.mat(logits, image.width(), image.height(), 1));
                 Mat mask = given.clone();
                 Mat filtered = new Mat();
                 Size window = new Size(2 * full + 1, 2 * full + 1)) {
@@ -64,5 +61,16 @@ record GuidedUpsampling(int radius) {
             }
             return PlaneFilter.floats(mask);
         }
+    }
+
+    /** Turns logits into probabilities, in their place. */
+    private static Mat softened(Mat logits) {
+        logits.convertTo(logits, -1, -1 / TEMPERATURE, 0);
+        // Further down, probabilities would be subnormal numbers, with which a CPU computes many times as slowly.
+        opencv_imgproc.threshold(logits, logits, 15, 0, opencv_imgproc.THRESH_TRUNC);
+        opencv_core.exp(logits, logits);
+        logits.convertTo(logits, -1, 1, 1);
+        opencv_core.divide(1, logits, logits);
+        return logits;
     }
 }

@@ -5,8 +5,8 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,14 +41,20 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
      * instance with the highest product of score and probability.
      */
     Map<Integer, FrameObject> masks(int frame, double minScore, int width, int height) {
-        return disjoint(frame, minScore, width, height, (instance, box) -> {
-            float score = scores.values()[instance];
-            float[] values = enlarged(instance, box, width, height);
-            for (int i = 0; i < values.length; i++) {
-                values[i] = values[i] > 0 ? score / (1 + (float) Math.exp(-values[i])) : 0;
-            }
-            return new Claims(box, values);
-        });
+        return disjoint(
+                frame,
+                minScore,
+                width,
+                height,
+                /* margin= */ 0,
+                (instance, box) -> {
+                    float score = scores.values()[instance];
+                    float[] values = enlarged(instance, box, width, height);
+                    for (int i = 0; i < values.length; i++) {
+                        values[i] = values[i] > 0 ? score / (1 + (float) Math.exp(-values[i])) : 0;
+                    }
+                    return values;
+                });
     }
 
     /** The same at the size of the frame's image, with outlines that follow its edges. */
@@ -57,53 +63,70 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
         int height = image.height();
         GuidedUpsampling upsampling = GuidedUpsampling.ofCells(Math.sqrt((double) width * height / (rows * columns)));
         int margin = upsampling.radius() / 2;
-        return disjoint(frame, minScore, width, height, (instance, reach) -> {
-            Box box = reach.grown(margin, margin).within(new Box(0, 0, width, height));
+        return disjoint(frame, minScore, width, height, margin, (instance, box) -> {
             float score = scores.values()[instance];
             float[] values = upsampling.probabilities(image.cut(box), enlarged(instance, box, width, height));
             for (int i = 0; i < values.length; i++) {
                 values[i] = values[i] > 0.5 ? score * values[i] : 0;
             }
-            return new Claims(box, values);
+            return values;
         });
     }
 
-    /** @param values for each pixel of the box, the product of an instance's score and probability, or 0 outside its mask */
-    private record Claims(Box box, float[] values) {}
+    /** The instance with the highest claim to each pixel of a region. */
+    private record Owners(Box region, int[] instances, float[] best) {
+        Owners(Box region) {
+            this(region, new int[(int) region.area()], new float[(int) region.area()]);
+        }
 
-    /** @param claimsOf is given an instance and its {@link #reach} */
-    private Map<Integer, FrameObject> disjoint(
-            int frame, double minScore, int width, int height, BiFunction<Integer, Box, Claims> claimsOf) {
-        int count = scores.length(1);
-        int[] owner = new int[width * height];
-        Arrays.fill(owner, -1);
-        float[] best = new float[owner.length];
-        Map<Integer, Box> boxes = new TreeMap<>();
-        for (int instance = frame * count; instance < (frame + 1) * count; instance++) {
-            float score = scores.values()[instance];
-            Optional<Box> reach = score > 0 && score >= minScore ? reach(instance, width, height) : Optional.empty();
-            if (reach.isEmpty()) {
-                continue;
-            }
-            Claims claims = claimsOf.apply(instance, reach.get());
-            Box box = claims.box();
-            boxes.put(instance, box);
-            for (int y = box.top(); y < box.bottom(); y++) {
-                for (int x = box.left(); x < box.right(); x++) {
-                    float claim = claims.values()[(y - box.top()) * box.width() + x - box.left()];
-                    if (claim > best[y * width + x]) {
-                        best[y * width + x] = claim;
-                        owner[y * width + x] = instance;
+        void claim(int instance, Box box, float[] claims) {
+            for (int y = box.top(), i = 0; y < box.bottom(); y++) {
+                for (int pixel = index(box.left(), y), end = pixel + box.width(); pixel < end; pixel++, i++) {
+                    if (claims[i] > best[pixel]) {
+                        best[pixel] = claims[i];
+                        instances[pixel] = instance + 1;
                     }
                 }
             }
         }
+
+        BoxedMask of(int instance, Box box) {
+            byte[] inside = new byte[(int) box.area()];
+            for (int y = box.top(), i = 0; y < box.bottom(); y++) {
+                for (int pixel = index(box.left(), y), end = pixel + box.width(); pixel < end; pixel++, i++) {
+                    inside[i] = (byte) (instances[pixel] == instance + 1 ? 1 : 0);
+                }
+            }
+            return new BoxedMask(box, new BinaryMask(box.width(), box.height(), inside));
+        }
+
+        private int index(int x, int y) {
+            return (y - region.top()) * region.width() + x - region.left();
+        }
+    }
+
+    /**
+     * @param margin is added to each side of an instance's {@link #reach}
+     * @param claimsOf for each pixel of that box, the product of the instance's score and probability, or 0 outside its mask
+     */
+    private Map<Integer, FrameObject> disjoint(
+            int frame, double minScore, int width, int height, int margin, BiFunction<Integer, Box, float[]> claimsOf) {
+        int count = scores.length(1);
+        Map<Integer, Box> boxes = new TreeMap<>();
+        for (int instance = frame * count; instance < (frame + 1) * count; instance++) {
+            float score = scores.values()[instance];
+            Optional<Box> reach = score > 0 && score >= minScore ? reach(instance, width, height) : Optional.empty();
+            if (reach.isPresent()) {
+                boxes.put(instance, reach.get().grown(margin, margin).within(new Box(0, 0, width, height)));
+            }
+        }
         Map<Integer, FrameObject> masks = new TreeMap<>();
+        Owners owners = new Owners(boxes.values().stream().reduce(Box::with).orElse(new Box(0, 0, 0, 0)));
+        boxes.forEach((instance, box) -> owners.claim(instance, box, claimsOf.apply(instance, box)));
         boxes.forEach((instance, box) -> {
-            BoxedMask mask = BoxedMask.where(box, width, pixel -> owner[pixel] == instance);
-            if (mask.inside().area() > 0) {
-                double score = Math.min(HIGHEST_SCORE, scores.values()[instance]);
-                masks.put(instance, new FrameObject(mask.inFrame(width, height), score));
+            Rle mask = owners.of(instance, box).inFrame(width, height);
+            if (mask.area() > 0) {
+                masks.put(instance, new FrameObject(mask, Math.min(HIGHEST_SCORE, scores.values()[instance])));
             }
         });
         return masks;
@@ -124,25 +147,32 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
     /** The logits of an instance in a box of a frame of this size. */
     private float[] enlarged(int instance, Box box, int width, int height) {
         float[] values = new float[box.width() * box.height()];
-        int pixel = 0;
-        for (int y = box.top(); y < box.bottom(); y++) {
-            for (int x = box.left(); x < box.right(); x++) {
-                values[pixel++] = at(instance, (x + 0.5f) * columns / width - 0.5f, (y + 0.5f) * rows / height - 0.5f);
+        float[] above = new float[box.width()];
+        float[] below = new float[box.width()];
+        for (int y = box.top(), known = -1; y < box.bottom(); y++) {
+            float place = (y + 0.5f) * rows / height - 0.5f;
+            int top = Math.max(0, (int) place);
+            if (top != known) {
+                enlargeRow(instance * rows + top, box, width, above);
+                enlargeRow(instance * rows + Math.min(rows - 1, top + 1), box, width, below);
+                known = top;
+            }
+            float down = Math.max(0, place - top);
+            for (int x = 0, first = (y - box.top()) * above.length; x < above.length; x++) {
+                values[first + x] = above[x] + down * (below[x] - above[x]);
             }
         }
         return values;
     }
 
-    /** Bilinear, with the border repeated. */
-    private float at(int instance, float x, float y) {
-        int left = Math.max(0, (int) x);
-        int top = Math.max(0, (int) y);
-        int upper = (instance * rows + top) * columns + left;
-        int lower = top + 1 < rows ? upper + columns : upper;
-        int right = left + 1 < columns ? 1 : 0;
-        float across = Math.max(0, x - left);
-        float above = logits[upper] + across * (logits[upper + right] - logits[upper]);
-        float below = logits[lower] + across * (logits[lower + right] - logits[lower]);
-        return above + Math.max(0, y - top) * (below - above);
+    /** Linear, with the border repeated. */
+    private void enlargeRow(int row, Box box, int width, float[] target) {
+        for (int x = box.left(); x < box.right(); x++) {
+            float place = (x + 0.5f) * columns / width - 0.5f;
+            int left = Math.max(0, (int) place);
+            float own = logits[row * columns + left];
+            target[x - box.left()] =
+                    own + Math.max(0, place - left) * (logits[row * columns + Math.min(columns - 1, left + 1)] - own);
+        }
     }
 }

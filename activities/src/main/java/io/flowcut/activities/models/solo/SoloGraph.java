@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.OnnxSignature;
+import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ public final class SoloGraph {
         graph.write(file);
     }
 
-    /** Writes the two halves of a model. The outputs of the first, images and tokens, are the inputs of the second. */
+    /** Writes the two halves of a model. The outputs of the first, images and tokens, are the inputs of the second, before its {@link ScoreFloor}. */
     public static void divide(Path model, NetworkConfig config, Path backbone, Path head) {
         GraphProto whole;
         try {
@@ -93,8 +94,16 @@ public final class SoloGraph {
         OnnxGraph second = new OnnxGraph("flowcut");
         second.floatInput(HEAD_IMAGES, BATCH, 3, config.height(), config.width());
         second.floatInput(HEAD_TOKENS, BATCH, patches(config), "channels");
-        second.excerpt(whole, SCORES, MASKS, CLASSES);
+        second.floatInput(ScoreFloor.INPUT, 1);
+        second.excerpt(ScoreFloor.addTo(whole, instances(config)), SCORES, MASKS, CLASSES);
         second.write(head);
+    }
+
+    /** The inputs of the second half, for instances of at least a score as {@link MaskLogits} has it. */
+    public static List<Tensor> headInputs(List<Tensor> imagesAndTokens, double minScore) {
+        return List.of(imagesAndTokens.get(0), imagesAndTokens.get(1), new Tensor(new long[] {1}, new float[] {
+            (float) (minScore * minScore)
+        }));
     }
 
     /** The number of instances that the outputs have room for. */

@@ -38,17 +38,22 @@ public interface InstanceModel extends AutoCloseable {
 
     /** The costly backbone and the cheap head of a model, for images of the model's size. Thread-safe. */
     interface Stages {
-        /** (rows, columns, width). */
-        Tensor tokens(RgbImage image);
+        /** Each (rows, columns, width). */
+        List<Tensor> tokens(List<RgbImage> images);
 
-        /**
-         * The objects of an image with these tokens, as disjoint masks.
-         *
-         * @param whole the same image at the size that the masks get
-         * @param refined whether its edges refine their outlines
-         */
-        List<FrameObject> objects(RgbImage image, Tensor tokens, RgbImage whole, boolean refined, double minScore);
+        /** The objects of each image, as disjoint masks. */
+        List<List<FrameObject>> objects(List<Encoded> images, Reading reading);
     }
+
+    /**
+     * An image with its tokens.
+     *
+     * @param whole the same image at the size that its masks get
+     */
+    record Encoded(RgbImage image, Tensor tokens, RgbImage whole) {}
+
+    /** @param refined whether the edges of an image refine the outlines of its masks */
+    record Reading(double minScore, boolean refined) {}
 
     default Optional<Stages> stages() {
         return Optional.empty();

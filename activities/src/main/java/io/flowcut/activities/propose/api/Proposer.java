@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
@@ -65,6 +66,16 @@ public interface Proposer {
 
     default Needs needs() {
         return Needs.FLOW;
+    }
+
+    /** Where its own stage can store the coarse flow and the colours of each chunk, the identity of that flow. It does so unless the plan has a stage for them. */
+    default Optional<String> ownFlow() {
+        return Optional.empty();
+    }
+
+    /** Whether it gives each of these classes itself, so that its tracks are chosen by them and need no other names. */
+    default boolean knows(List<ClassDefinitions.Definition> classes) {
+        return false;
     }
 
     default Role role() {

@@ -3,6 +3,8 @@ package io.flowcut.activities.propose.model;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -25,6 +27,7 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.RequestedMethod;
@@ -108,20 +111,38 @@ public final class ModelProposer implements Proposer {
     public TrackingRules tracking() {
         int count = all.fixed().count();
         if (findsIndividuals()) {
-            return TrackingRules.INDIVIDUALS.dividing().counting(count);
+            return TrackingRules.INDIVIDUALS.dividing().keepingUnlinked().counting(count);
         }
         if (summary.staged()) {
-            return TrackingRules.PROPAGATED.withMinScore(config.minScore()).counting(count);
+            return TrackingRules.PROPAGATED
+                    .withMinScore(config.minScore())
+                    .keepingUnlinked()
+                    .counting(count);
         }
-        return (inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME).counting(count);
+        return (inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME)
+                .keepingUnlinked()
+                .counting(count);
     }
 
     @Override
     public Needs needs() {
-        if (findsIndividuals()) {
+        if (findsIndividuals() || ownFlow().isPresent()) {
             return Needs.SHOTS;
         }
         return summary.seesSingleFrames() ? Needs.COARSE_FLOW : Needs.FLOW;
+    }
+
+    /** A user who has changed the settings of the flow gets the usual stage. */
+    @Override
+    public Optional<String> ownFlow() {
+        return Optional.of("of the model " + summary.digest() + " " + StagedPrediction.VERSION)
+                .filter(any -> summary.staged() && all.flow().equals(FlowConfig.DEFAULT));
+    }
+
+    @Override
+    public boolean knows(List<ClassDefinitions.Definition> classes) {
+        return !summary.classes().equals(List.of(ClassNames.NONE))
+                && DetectorClasses.unknown(classes, summary.classes(), name()).isEmpty();
     }
 
     @Override
@@ -158,16 +179,7 @@ public final class ModelProposer implements Proposer {
     private StepStats predict(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         VideoInfo video = keys.video();
         if (summary.staged()) {
-            Supplier<StagedPrediction> predicting = () -> {
-                NavigableSet<Integer> keyFrames = StagedPrediction.keyFrames(
-                        frames,
-                        video.frames(),
-                        VideoIndex.seconds(video, host.store()),
-                        keyFrames().rate());
-                return new StagedPrediction(
-                        model.open(), host.videos().apply(video), video, keyFrames, isGuided(), config.minScore());
-            };
-            return host.runner().run(key(keys, frames), frames, predicting, host.store(), progress);
+            return predictInStages(keys, frames, host, progress);
         }
         if (inKeyFrames) {
             Supplier<DetectStep> detecting = () -> {
@@ -187,5 +199,27 @@ public final class ModelProposer implements Proposer {
                                 model.open(), video, config, host.videos().apply(video)),
                         host.store(),
                         progress);
+    }
+
+    private StepStats predictInStages(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
+        VideoInfo video = keys.video();
+        boolean storesMotion = ownFlow().equals(Optional.of(keys.estimator()));
+        ChunkWithMotion withMotion = new ChunkWithMotion(host.store(), keys, frames);
+        Supplier<StagedPrediction> predicting = () -> {
+            NavigableSet<Integer> keyFrames = StagedPrediction.keyFrames(
+                    frames,
+                    video.frames(),
+                    VideoIndex.seconds(video, host.store()),
+                    keyFrames().rate());
+            return new StagedPrediction(
+                    model.open(),
+                    host.videos().apply(video),
+                    video,
+                    keyFrames,
+                    new InstanceModel.Reading(config.minScore(), isGuided()),
+                    storesMotion ? withMotion : (frame, image, flow) -> {});
+        };
+        return host.runner()
+                .run(key(keys, frames), frames, predicting, storesMotion ? withMotion : host.store(), progress);
     }
 }

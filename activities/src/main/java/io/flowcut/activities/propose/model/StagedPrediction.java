@@ -1,14 +1,17 @@
 package io.flowcut.activities.propose.model;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Streams;
+import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.base.step.FrameStep;
+import io.flowcut.activities.flow.CoarseFlow;
+import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.trained.InstanceModel;
-import io.flowcut.activities.models.trained.Resampler;
-import io.flowcut.activities.models.trained.Resampler.AxisTaps;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
@@ -25,72 +28,100 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The objects of every frame of a chunk, for which a model's backbone runs in key frames only. Its head sees each frame's own pixels, with the tokens of the
  * key frames on both sides. That follows limbs and thin objects, which interpolated masks lose.
  */
 final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
-    /** To be raised whenever the same frames and model give other objects. */
-    static final int VERSION = 3;
-
-    /** Key frames lie at both ends of each block of so many frames. So a chunk of the default length needs no frame of another one. */
+    /** To be raised whenever the same frames and model give other objects or another flow. */
+    static final int VERSION = 4;
+    /** Each block of so many frames has its own key frames. So a chunk of the default length needs no tokens of another one. */
     private static final int BLOCK = 16;
+    /** Frames that a CPU takes together, so that each of its threads has about one key frame. */
+    private static final int ON_A_CORE = 3;
 
     private final Lease<InstanceModel> lease;
     private final InstanceModel.Stages stages;
+    private final BatchSize batch;
     private final FrameSource source;
     private final VideoInfo video;
-    private final FrameSize size;
-    private final boolean refined;
-    private final double minScore;
+    private final FrameSize flowSize;
     private final NavigableSet<Integer> keys;
+    private final InstanceModel.Reading reading;
+    private final MotionListener listener;
     private final NavigableMap<Integer, Frame> decoded = new TreeMap<>();
+    private final NavigableMap<Integer, Supplier<FrameMotion>> motions = new TreeMap<>();
+
+    /** Is told of each frame once, by any thread. */
+    interface MotionListener {
+        /** @param forward empty for the last frame of the video */
+        void accept(int frame, RgbImage reduced, Optional<FlowField> forward);
+    }
 
     /**
      * @param decoded as the source gives it
      * @param image at the model's size
-     * @param tokens runs the backbone when it is first asked
+     * @param reduced at the size of the flow
+     * @param claimed whether a thread has begun to compute its tokens
      */
-    record Frame(int index, RgbImage decoded, RgbImage image, Supplier<Tensor> tokens) {}
+    record Frame(
+            int index,
+            RgbImage decoded,
+            RgbImage image,
+            RgbImage reduced,
+            AtomicBoolean claimed,
+            CompletableFuture<Tensor> tokens) {}
 
-    /** A frame between its key frames. All three are the same for a key frame. */
-    record Input(Frame before, Frame own, Frame after) {}
+    /** A key frame, and the motion of the frames between it and another one. */
+    record Neighbour(Frame key, List<Supplier<FrameMotion>> steps) {}
+
+    /** @param neighbours none for a key frame */
+    record Input(Frame own, Optional<Supplier<FrameMotion>> motion, List<Neighbour> neighbours) {}
 
     /**
      * @param lease closed with this, as is the source
      * @param keys as {@link #keyFrames} gives them
-     * @param refined whether the edges of a frame refine its masks
      */
     StagedPrediction(
             Lease<InstanceModel> lease,
             FrameSource source,
             VideoInfo video,
             NavigableSet<Integer> keys,
-            boolean refined,
-            double minScore) {
+            InstanceModel.Reading reading,
+            MotionListener listener) {
         this.lease = lease;
-        stages = lease.model().stages().orElseThrow();
+        InstanceModel model = lease.model();
+        stages = model.stages().orElseThrow();
+        batch = model.batch();
         this.source = source;
         this.video = video;
-        size = WorkingFrames.size(video.width(), video.height());
+        // Tokens need only a few vectors each.
+        int side = Math.max(model.width(), model.height()) / 2;
+        flowSize = new FrameSize(video.width(), video.height())
+                .within(Math.max(1, side / CoarseFlow.ESTIMATED_SIDE) * CoarseFlow.ESTIMATED_SIDE);
         this.keys = keys;
-        this.refined = refined;
-        this.minScore = minScore;
+        this.reading = reading;
+        this.listener = listener;
     }
 
-    /** Those of the blocks that a chunk touches, evenly spaced in each. They do not depend on how the video is divided into chunks. */
+    /** Those of the blocks that a chunk touches: the middles of equal parts of each. They do not depend on how the video is divided into chunks. */
     static NavigableSet<Integer> keyFrames(FrameRange chunk, int frames, IntToDoubleFunction seconds, double rate) {
         NavigableSet<Integer> keys = new TreeSet<>();
         for (int first = chunk.first() / BLOCK * BLOCK; first < chunk.end(); first += BLOCK) {
-            int last = Math.min(first + BLOCK, frames) - 1;
-            double duration = seconds.applyAsDouble(last) - seconds.applyAsDouble(first);
-            int intervals = (int) Math.max(1, Math.min(BLOCK, Math.round(duration * rate)));
-            for (int i = 0; i <= intervals; i++) {
-                keys.add(first + i * (last - first) / intervals);
+            int length = Math.min(BLOCK, frames - first);
+            double period = (seconds.applyAsDouble(first + length - 1) - seconds.applyAsDouble(first))
+                    / Math.max(1, length - 1);
+            int count = (int) Math.max(1, Math.min(length, Math.round(length * period * rate)));
+            for (int i = 0; i < count; i++) {
+                keys.add(first + (2 * i + 1) * length / (2 * count));
             }
         }
         return keys;
@@ -98,94 +129,121 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
 
     @Override
     public Input read(int index) {
-        int before = Objects.requireNonNull(keys.floor(index));
-        int after = Objects.requireNonNull(keys.ceiling(index));
-        decoded.headMap(before).clear();
-        List<Frame> interval = IntStream.rangeClosed(before, after)
-                .mapToObj(frame -> decoded.computeIfAbsent(frame, this::decode))
+        int block = index / BLOCK * BLOCK;
+        NavigableSet<Integer> near = keys.subSet(block, true, block + BLOCK, false);
+        int first = Objects.requireNonNullElse(near.floor(index), index);
+        int last = Objects.requireNonNullElse(near.ceiling(index), index);
+        decoded.headMap(first).clear();
+        motions.headMap(first).clear();
+        List<Neighbour> neighbours = new ArrayList<>();
+        if (first < index) {
+            neighbours.add(new Neighbour(frame(first), steps(first, index)));
+        }
+        if (last > index) {
+            // Frames are decoded in their order.
+            List<Supplier<FrameMotion>> steps = steps(index, last);
+            neighbours.add(new Neighbour(frame(last), steps));
+        }
+        return new Input(
+                frame(index),
+                steps(index, Math.min(index + 1, video.frames() - 1)).stream().findFirst(),
+                neighbours);
+    }
+
+    private List<Supplier<FrameMotion>> steps(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(index -> motions.computeIfAbsent(index, this::motion))
                 .toList();
-        return new Input(interval.get(0), interval.get(index - before), interval.get(after - before));
     }
 
-    private Frame decode(int index) {
-        RgbImage whole = source.read(index);
-        RgbImage image = resized(whole, lease.model().width(), lease.model().height());
-        return new Frame(index, whole, image, Suppliers.memoize(() -> stages.tokens(image))::get);
+    private Supplier<FrameMotion> motion(int index) {
+        RgbImage own = frame(index).reduced();
+        RgbImage next = frame(index + 1).reduced();
+        return Suppliers.memoize(() -> FrameMotion.between(own, next))::get;
     }
 
-    /** Resizes as the model's own graph does, so that key frames get the logits of the ONNX file. */
-    private static RgbImage resized(RgbImage image, int width, int height) {
-        AxisTaps across = AxisTaps.bilinear(image.width(), width, 0, width, /* antialias= */ true);
-        AxisTaps down = AxisTaps.bilinear(image.height(), height, 0, height, /* antialias= */ true);
-        byte[] pixels = new Resampler(across, down, image.width(), 3).process(image.pixels());
-        return new RgbImage(width, height, pixels);
+    private Frame frame(int index) {
+        return decoded.computeIfAbsent(index, any -> {
+            RgbImage whole = source.read(index);
+            RgbImage image = whole.downsampled(
+                    new FrameSize(lease.model().width(), lease.model().height()));
+            return new Frame(
+                    index, whole, image, image.downsampled(flowSize), new AtomicBoolean(), new CompletableFuture<>());
+        });
     }
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
-        // The later key frame first, while the thread of the batch before works on the earlier one.
-        var unused = inputs.get(inputs.size() - 1).after().tokens().get();
-        List<byte[]> records = new ArrayList<>();
-        for (Input input : inputs) {
-            Frame own = input.own();
-            List<FrameObject> objects =
-                    stages.objects(own.image(), tokens(input), own.decoded(), refined, minScore).stream()
-                            .map(object -> Appearance.describe(object, object.mask(), own.decoded(), video))
-                            .toList();
-            records.add(new KeyFrameCodec()
-                    .encode(Optional.of(new FrameObjects(own.index(), video.width(), video.height(), objects))));
-        }
-        return records;
+        inputs.forEach(input -> listener.accept(
+                input.own().index(),
+                input.own().reduced(),
+                input.motion().map(motion -> motion.get().flow())));
+        encode(inputs.stream()
+                .flatMap(input -> connected(input).isEmpty()
+                        ? Stream.of(input.own())
+                        : connected(input).stream().map(Neighbour::key)));
+        List<InstanceModel.Encoded> frames = inputs.stream()
+                .map(input -> new InstanceModel.Encoded(
+                        input.own().image(), tokens(input), input.own().decoded()))
+                .toList();
+        List<List<FrameObject>> found = batch.run(frames, slice -> stages.objects(slice, reading));
+        return Streams.zip(inputs.stream().map(Input::own), found.stream(), this::record)
+                .toList();
     }
 
-    static Tensor tokens(Input input) {
-        Frame own = input.own();
-        if (own.index() == input.before().index()) {
-            return own.tokens().get();
-        }
-        TokenWarp back = TokenWarp.between(own.image(), input.before().image());
-        TokenWarp forward = TokenWarp.between(own.image(), input.after().image());
-        if (!back.isReliable() && !forward.isReliable()) {
-            return own.tokens().get();
-        }
-        Tensor earlier = input.before().tokens().get();
-        float[] sum = new float[earlier.values().length];
-        if (back.isReliable()) {
-            back.addTo(sum, earlier, input.after().index() - own.index());
-        }
-        if (forward.isReliable()) {
-            forward.addTo(
-                    sum,
-                    input.after().tokens().get(),
-                    own.index() - input.before().index());
-        }
-        normalise(sum, earlier.length(2));
-        return new Tensor(earlier.shape(), sum);
+    /** The key frames to which the flow leads. A frame without any gets tokens of its own. */
+    private static List<Neighbour> connected(Input input) {
+        return input.neighbours().stream()
+                .filter(one -> one.steps().stream().allMatch(step -> step.get().reliable()))
+                .toList();
     }
 
-    /** Gives each token the variance 1 again, with which the head has learned. */
-    private static void normalise(float[] tokens, int width) {
-        for (int first = 0; first < tokens.length; first += width) {
-            double squares = Float.MIN_NORMAL;
-            for (int i = first; i < first + width; i++) {
-                squares += tokens[i] * tokens[i];
-            }
-            float factor = (float) Math.sqrt(width / squares);
-            for (int i = first; i < first + width; i++) {
-                tokens[i] *= factor;
-            }
+    /** Runs the backbone on those of some frames that no other thread has begun. */
+    private void encode(Stream<Frame> needed) {
+        List<Frame> own =
+                needed.filter(frame -> !frame.claimed().getAndSet(true)).toList();
+        try {
+            List<Tensor> tokens = batch.run(own.stream().map(Frame::image).toList(), stages::tokens);
+            Streams.forEachPair(own.stream().map(Frame::tokens), tokens.stream(), CompletableFuture::complete);
+        } catch (RuntimeException | Error e) {
+            own.forEach(frame -> frame.tokens().completeExceptionally(e));
+            throw e;
         }
+    }
+
+    private static Tensor tokens(Input input) {
+        try {
+            List<TokenWarp> warps = connected(input).stream()
+                    .map(one -> TokenWarp.of(
+                            one.key().tokens().join(),
+                            one.steps().stream().map(step -> step.get().flow()).toList(),
+                            one.key().index() < input.own().index()))
+                    .toList();
+            return warps.isEmpty() ? input.own().tokens().join() : TokenWarp.blend(warps);
+        } catch (CompletionException e) {
+            throw Failures.causeOf(e);
+        }
+    }
+
+    private byte[] record(Frame frame, List<FrameObject> found) {
+        List<FrameObject> objects = found.stream()
+                .map(object -> Appearance.describe(object, object.mask(), frame.decoded(), video))
+                .toList();
+        return new KeyFrameCodec()
+                .encode(Optional.of(new FrameObjects(frame.index(), video.width(), video.height(), objects)));
     }
 
     @Override
     public int batch() {
-        return Math.max(1, (keys.last() - keys.first()) / Math.max(1, keys.size() - 1));
+        return Math.max(ON_A_CORE, batch.size());
     }
 
-    /** The colour, an owner and a claim for each pixel, and the tokens and logits of the network. The frames of a batch share the planes of the guided filter. */
+    /** A frame and its share of those around it, and the inputs of the network. The frames of a batch share the planes of the guided filter. */
     @Override
     public long bytes() {
-        return (11L + 56 / batch()) * size.width() * size.height() + (16 << 20);
+        FrameSize size = WorkingFrames.size(video.width(), video.height());
+        return (3L + 80 / batch()) * size.width() * size.height()
+                + 64L * lease.model().width() * lease.model().height();
     }
 
     @Override

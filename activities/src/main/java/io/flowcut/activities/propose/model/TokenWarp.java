@@ -1,52 +1,62 @@
 package io.flowcut.activities.propose.model;
 
-import io.flowcut.activities.flow.DisFlow;
+import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.FlowField;
+import io.flowcut.activities.flow.FlowInverter;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.PlaneFilter;
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.CubicCurve;
 import io.flowcut.activities.models.layers.Tensor;
-import io.flowcut.workflows.config.FlowConfig;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Carries the tokens of a key frame into another frame, along the optical flow (Zhu et al., Deep Feature Flow for Video Recognition, CVPR 2017).
  *
  * @param flow from that frame to the key frame
- * @param error the mean difference of the levels that the flow pairs
+ * @param frames how far that is away
  */
-record TokenWarp(FlowField flow, double error) {
-    /** Tokens need only a few vectors each. */
-    private static final int REDUCTION = 2;
+record TokenWarp(FlowField flow, Tensor tokens, int frames) {
+    /** Vectors along the side of a token, on which the flow of several frames is chained. */
+    private static final int VECTORS = 2;
 
-    /** Beyond this error, a cut or a flash lies between the frames, or the flow has lost them. */
-    private static final double LARGEST_ERROR = 15;
+    /**
+     * @param tokens (rows, columns, width)
+     * @param steps the flow of each frame, from the earlier frame to the later one
+     */
+    static TokenWarp of(Tensor tokens, List<FlowField> steps, boolean keyIsEarlier) {
+        FrameSize grid = new FrameSize(VECTORS * tokens.length(1), VECTORS * tokens.length(0));
+        List<FlowField> forward = steps.stream().map(step -> step.resized(grid)).toList();
+        Stream<FlowField> toKey =
+                keyIsEarlier ? Lists.reverse(forward).stream().map(new FlowInverter()::process) : forward.stream();
+        return new TokenWarp(toKey.reduce(FlowField::then).orElseThrow(), tokens, steps.size());
+    }
 
-    static TokenWarp between(RgbImage frame, RgbImage key) {
-        try (DisFlow estimator =
-                DisFlow.fast(new FlowConfig(FlowConfig.DIS, 1, Math.max(frame.width(), frame.height()) / REDUCTION))) {
-            FlowField flow = estimator.estimate(frame, key);
-            byte[] own = frame.downsampled(flow.size()).green().values();
-            byte[] other = key.downsampled(flow.size()).green().values();
-            double error = 0;
-            for (int i = 0; i < own.length; i++) {
-                int x = inside(i % flow.width() + Math.round(flow.vectors()[2 * i]), flow.width());
-                int y = inside(i / flow.width() + Math.round(flow.vectors()[2 * i + 1]), flow.height());
-                error += Math.abs((own[i] & 0xff) - (other[y * flow.width() + x] & 0xff));
+    /** The tokens of a frame from one or two key frames, of which the nearer counts more. */
+    static Tensor blend(List<TokenWarp> warps) {
+        Tensor any = warps.get(0).tokens;
+        float[] sum = new float[any.values().length];
+        warps.forEach(warp -> warp.addTo(sum, 1.0 / warp.frames));
+        normalise(sum, any.length(2));
+        return new Tensor(any.shape(), sum);
+    }
+
+    /** Gives each token the variance 1 again, with which the head has learned. */
+    private static void normalise(float[] tokens, int width) {
+        for (int first = 0; first < tokens.length; first += width) {
+            double squares = Float.MIN_NORMAL;
+            for (int i = first; i < first + width; i++) {
+                squares += tokens[i] * tokens[i];
             }
-            return new TokenWarp(flow, error / own.length);
+            float factor = (float) Math.sqrt(width / squares);
+            for (int i = first; i < first + width; i++) {
+                tokens[i] *= factor;
+            }
         }
     }
 
-    boolean isReliable() {
-        return error <= LARGEST_ERROR;
-    }
-
-    /**
-     * Adds the warped tokens to a sum. The interpolation is cubic, since a linear one would blur objects of the size of a token.
-     *
-     * @param tokens (rows, columns, width)
-     */
-    void addTo(float[] sum, Tensor tokens, double weight) {
+    /** The interpolation is cubic, since a linear one would blur objects of the size of a token. */
+    private void addTo(float[] sum, double weight) {
         int rows = tokens.length(0);
         int columns = tokens.length(1);
         int width = tokens.length(2);

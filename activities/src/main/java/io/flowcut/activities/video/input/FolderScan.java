@@ -9,6 +9,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,9 @@ final class FolderScan {
      */
     private final List<Found> later = new ArrayList<>();
 
+    /** The other files in folders of frames. */
+    private final Map<Location, List<String>> besideFrames = new LinkedHashMap<>();
+
     /** @param identity is the same however the folder is reached */
     private record Listed(String identity, FolderListing listing, FolderImages images) {}
 
@@ -75,6 +80,16 @@ final class FolderScan {
             throw FlowCutException.badInput(input, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
         }
         return Stream.concat(found.stream(), later.stream()).toList();
+    }
+
+    /** Names the files beside frames that are not among the videos, as they are where those frames turn out to be photographs. */
+    void warnOfUnused(List<Found> videos) {
+        Set<String> used = videos.stream().map(Found::uri).collect(Collectors.toSet());
+        besideFrames.forEach((folder, names) -> warnOfRest(
+                folder,
+                names.stream()
+                        .filter(name -> !used.contains(folder.resolve(name).uri()))
+                        .toList()));
     }
 
     private int videos() {
@@ -150,7 +165,9 @@ final class FolderScan {
         int before = videos();
         if (listed.images() == FolderImages.FRAMES) {
             found.add(Found.at(folder, nameOf(folder), input));
-            warnOfRest(folder, listing.others());
+            if (!listing.others().isEmpty()) {
+                besideFrames.put(folder, listing.others());
+            }
         } else {
             visitImages(folder, listed);
             visitMany(folder, listing);

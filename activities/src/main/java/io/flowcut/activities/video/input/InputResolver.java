@@ -23,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,8 +149,10 @@ public final class InputResolver {
                     .orElseThrow(() -> FlowCutException.badInput(
                             shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
             if (entry.folder()) {
-                List<Found> below = new FolderScan(storage.files(), place, limit, progress).scan();
-                (photographs ? withPhotographs(below, place, known, progress) : below).forEach(sink);
+                FolderScan scan = new FolderScan(storage.files(), place, limit, progress);
+                List<Found> below = photographs ? withPhotographs(scan.scan(), place, known, progress) : scan.scan();
+                scan.warnOfUnused(below);
+                below.forEach(sink);
                 continue;
             }
             int before = found.size();
@@ -167,11 +171,15 @@ public final class InputResolver {
                 }
             }
         }
-        // Beside videos, they are thumbnails.
-        if (found.isEmpty()) {
-            images.values().forEach(image -> found.add(Found.at(image, Location.stem(image.name()), image)));
-            unusable.removeIf(images::containsKey);
-        }
+        // An image with the name of a video is its thumbnail.
+        Set<String> ofVideos = images.isEmpty()
+                ? Set.of()
+                : found.stream()
+                        .flatMap(video -> Stream.of(video.uri().replaceFirst("/$", ""), Location.stem(video.uri())))
+                        .collect(Collectors.toSet());
+        images.values().removeIf(image -> ofVideos.contains(Location.stem(image.uri())));
+        images.values().forEach(image -> found.add(Found.at(image, Location.stem(image.name()), image)));
+        unusable.removeIf(images::containsKey);
         if (found.isEmpty() && !unusable.isEmpty()) {
             throw unusable.get(0);
         }
@@ -201,7 +209,7 @@ public final class InputResolver {
                 all.add(video);
             } else {
                 LOG.warn(
-                        "{}: its {} images show different scenes, so each is labelled by itself; if they are frames, name the folder in a list",
+                        "{}: its {} images show different scenes or are not numbered, so each is labelled by itself; if they are frames, name the folder in a list",
                         Location.of(video.uri()),
                         images.size());
                 images.forEach(image -> all.add(Found.at(image, Location.stem(image.name()), input)));

@@ -13,10 +13,11 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells a folder of unrelated photographs from the frames of a video. Their names do not, since cameras number both. Thread-safe. */
+/** Tells a folder of unrelated photographs from the frames of a video. Numbers in their names do not, since cameras number both. Thread-safe. */
 public record Photographs(Storage storage) {
     private static final Logger LOG = LoggerFactory.getLogger(Photographs.class);
 
@@ -36,15 +37,39 @@ public record Photographs(Storage storage) {
 
     /** Whether a file is one image, and neither an animation nor a stack. */
     public static boolean isImage(FileSystem files, Location file) {
-        return file.name().matches("(?is).+\\.(jpe?g|png|bmp|webp|tiff?)")
-                && files.isFile(file)
-                && InputKind.of(files, file) == InputKind.PICTURE;
+        return isNamedLikeOne(file) && files.isFile(file) && InputKind.of(files, file) == InputKind.PICTURE;
+    }
+
+    public static boolean isNamedLikeOne(Location file) {
+        return file.name().matches("(?is).+\\.(jpe?g|png|bmp|webp|tiff?)");
     }
 
     /** The images of a folder if they are photographs, and otherwise none. */
     List<Location> in(Location folder, StepProgress progress) {
-        List<Location> images = ComputedList.of(
-                FolderListing.of(storage.files(), folder).frames(storage.files(), folder, progress), folder::resolve);
+        FolderListing listing = FolderListing.of(storage.files(), folder);
+        List<String> frames = listing.frames(storage.files(), folder, progress);
+        // Frames have one format, but photographs are collected in any.
+        List<String> others = listing.pictures().isEmpty()
+                ? List.of()
+                : listing.byContent(storage.files(), folder, progress).pictures();
+        List<String> all = Stream.concat(frames.stream(), others.stream()).toList();
+        List<String> judged = frames.size() > 1 ? frames : all;
+        return areUnnumbered(judged) || showSeveralScenes(ComputedList.of(judged, folder::resolve))
+                ? ComputedList.of(all, folder::resolve)
+                : List.of();
+    }
+
+    /** Whether most names are words, which give frames no order. */
+    private static boolean areUnnumbered(List<String> names) {
+        return names.size() > 1
+                && 2
+                                * names.stream()
+                                        .filter(name -> Location.stem(name).matches("(?U)\\D{2,}"))
+                                        .count()
+                        > names.size();
+    }
+
+    private boolean showSeveralScenes(List<Location> images) {
         int pairs = Math.min(PAIRS, images.size() - 1);
         int related = 0;
         // Some photographs are taken twice, and some frames follow a cut.
@@ -52,7 +77,7 @@ public record Photographs(Storage storage) {
             int first = (int) ((long) pair * (images.size() - 1) / pairs);
             related += mayBeFrames(images.get(first), images.get(first + 1)) ? 1 : 0;
         }
-        return 2 * related < pairs ? images : List.of();
+        return 2 * related < pairs;
     }
 
     private boolean mayBeFrames(Location one, Location next) {

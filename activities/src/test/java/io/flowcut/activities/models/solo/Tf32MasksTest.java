@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ai.djl.Device;
 import ai.djl.ndarray.NDManager;
 import ai.onnx.proto.OnnxMl.ModelProto;
+import com.google.common.collect.Streams;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.InstanceMasks;
@@ -124,10 +126,29 @@ class Tf32MasksTest {
         ModelProto exported = read(folder.resolve("head.onnx"));
         ModelProto shipped = ModelProto.parseFrom(ShippedModel.INSTANCES.read());
 
-        assertThat(iou(exported, exported, input, Tf32MasksTest::masks)).isGreaterThan(SAME);
+        assertThat(iou(exported, exported, graph -> graph.run(SoloGraph.headInputs(inputs, 0)), Tf32MasksTest::masks))
+                .isGreaterThan(SAME);
         assertThat(iou(shipped, CudaGraph.of(shipped), input, Tf32MasksTest::masks))
                 .isGreaterThan(SAME);
         assertThat(iou(shipped, shipped, input, Tf32MasksTest::masks)).isLessThan(0.95);
+    }
+
+    @Test
+    void aHeadReturnsOnlyTheMasksAboveItsFloorWhateverElseIsInItsBatch() throws IOException {
+        SoloGraph.divide(export(), SIZES, folder.resolve("backbone.onnx"), folder.resolve("head.onnx"));
+        Path head = CudaGraphs.rewritten(folder.resolve("head.onnx"));
+        List<Tensor> few =
+                CudaGraphs.run(folder.resolve("backbone.onnx"), on(firstFrame("data/davis17/Videos/cows.mp4")));
+        List<Tensor> many = CudaGraphs.run(folder.resolve("backbone.onnx"), on(firstFrame(FOOTBALL)));
+        List<Tensor> both = Streams.zip(few.stream(), many.stream(), (one, other) -> Tensor.concat(List.of(one, other)))
+                .toList();
+
+        List<Tensor> alone = CudaGraphs.run(head, graph -> graph.run(SoloGraph.headInputs(few, 0.3)));
+        List<Tensor> together = CudaGraphs.run(head, graph -> graph.run(SoloGraph.headInputs(both, 0.3)));
+
+        assertThat(Floats.min(alone.get(0).values())).isGreaterThan(0.09f);
+        assertThat(together.get(1).length(1)).isStrictlyBetween(alone.get(1).length(1), 100);
+        assertThat(masks(together).masks()).isEqualTo(masks(alone).masks());
     }
 
     /** It holds the shipped backbone, so this tests that graph too. */

@@ -3,62 +3,150 @@ package io.flowcut.activities.propose.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import ai.djl.inference.Predictor;
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.trained.ClipFrames;
+import io.flowcut.activities.models.trained.InstanceModel;
+import io.flowcut.activities.models.trained.InstanceModel.Summary;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.testing.FakeVideo;
+import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StagedPredictionTest {
     private static final Texture SCENE = new Texture(400, 128);
 
-    private static StagedPrediction.Frame frame(int index, RgbImage image, Supplier<Tensor> tokens) {
-        return new StagedPrediction.Frame(index, image, image, tokens);
+    /** A frame of 8x16 tokens in a pan of half a token a frame. */
+    private static RgbImage panned(int index) {
+        return SCENE.part(8 * index, 0, 256, 128, false);
     }
 
-    /** A frame of 8x16 tokens in a pan of half a token a frame. Each token says in which column of the scene it lies. */
-    private static StagedPrediction.Frame panned(int index) {
-        float[] tokens = new float[8 * 16 * 2];
-        for (int i = 0; i < 8 * 16; i++) {
-            tokens[2 * i] = i % 16 + index / 2f;
-            tokens[2 * i + 1] = 1;
+    /** Each of its tokens says in which column of the panned scene it lies. It notes what it is given. */
+    private record Columns(
+            List<RgbImage> frames, BatchSize batch, List<List<Integer>> encoded, List<List<Float>> middles)
+            implements InstanceModel, InstanceModel.Stages {
+        @Override
+        public List<Tensor> tokens(List<RgbImage> images) {
+            List<Integer> indices = images.stream().map(frames::indexOf).toList();
+            encoded.add(indices);
+            return indices.stream().map(Columns::tokensOf).toList();
         }
-        return frame(index, SCENE.part(8 * index, 0, 256, 128, false), () -> new Tensor(new long[] {8, 16, 2}, tokens));
-    }
 
-    private static StagedPrediction.Frame black(int index) {
-        return frame(
-                index,
-                new RgbImage(256, 128, new byte[3 * 256 * 128]),
-                panned(15).tokens());
-    }
+        private static Tensor tokensOf(int index) {
+            float[] tokens = new float[8 * 16 * 2];
+            for (int i = 0; i < 8 * 16; i++) {
+                tokens[2 * i] = i % 16 + index / 2f;
+                tokens[2 * i + 1] = 1;
+            }
+            return new Tensor(new long[] {8, 16, 2}, tokens);
+        }
 
-    @Test
-    void tokensFollowTheFlowAndDoNotCrossACut() {
-        StagedPrediction.Frame between = frame(1, panned(1).image(), black(1).tokens());
-        for (StagedPrediction.Frame after : List.of(panned(3), black(3))) {
-            float[] tokens = StagedPrediction.tokens(new StagedPrediction.Input(panned(0), between, after))
-                    .values();
-
+        @Override
+        public List<List<FrameObject>> objects(List<Encoded> images, Reading reading) {
             int middle = 2 * (4 * 16 + 8);
-            assertThat(tokens[middle] / tokens[middle + 1]).isCloseTo(8.5f, within(0.1f));
+            middles.add(images.stream()
+                    .map(image ->
+                            image.tokens().values()[middle] / image.tokens().values()[middle + 1])
+                    .toList());
+            return Collections.nCopies(images.size(), List.of());
         }
+
+        @Override
+        public Optional<Stages> stages() {
+            return Optional.of(this);
+        }
+
+        @Override
+        public int height() {
+            return 128;
+        }
+
+        @Override
+        public int width() {
+            return 256;
+        }
+
+        @Override
+        public Summary summary() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<ObjectnessNetwork> objectness() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Predictor<?> predictor(VideoInfo video, IntFunction<RgbImage> source, double minScore) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<List<FrameObject>> predict(ClipFrames clip, int width, int height, double minScore) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Seven frames with the key frames 1 and 5, on a device that takes them all at once. */
+    private static Columns predict(IntFunction<RgbImage> images) {
+        List<RgbImage> frames = IntStream.range(0, 7).mapToObj(images).toList();
+        Columns model = new Columns(frames, new BatchSize("images", 16), new ArrayList<>(), new ArrayList<>());
+        VideoInfo any = new FakeVideo(7).info();
+        VideoInfo video = new VideoInfo(any.source(), any.digest(), 7, 256, 128, any.index(), List.of());
+        try (StagedPrediction step = new StagedPrediction(
+                Runtimes.CPU.trained(UUID.randomUUID().toString(), () -> model),
+                frames::get,
+                video,
+                new TreeSet<>(List.of(1, 5)),
+                new InstanceModel.Reading(0.3, true),
+                (frame, image, flow) -> {})) {
+            assertThat(step.batch()).isEqualTo(16);
+            step.compute(IntStream.range(0, 7).mapToObj(step::read).toList());
+        }
+        return model;
     }
 
     @Test
-    void aFrameThatIsLikeNeitherKeyFrameGetsItsOwnTokens() {
-        Tensor tokens = StagedPrediction.tokens(new StagedPrediction.Input(black(0), panned(1), black(3)));
+    void tokensFollowTheFlowAndBothHalvesOfTheModelGetBatches() {
+        Columns model = predict(StagedPredictionTest::panned);
 
-        assertThat(tokens.values()).isEqualTo(panned(1).tokens().get().values());
+        assertThat(model.encoded()).containsExactly(List.of(1, 5));
+        assertThat(Floats.toArray(model.middles().get(0)))
+                .containsExactly(new float[] {8, 8.5f, 9, 9.5f, 10, 10.5f, 11}, within(0.1f));
+    }
+
+    @Test
+    void tokensDoNotCrossAFlashWhichGetsItsOwn() {
+        Columns model = predict(index -> index == 3 ? new RgbImage(256, 128, new byte[3 * 256 * 128]) : panned(index));
+
+        assertThat(model.encoded()).containsExactly(List.of(1, 3, 5));
+        assertThat(model.middles().get(0).get(2)).isCloseTo(9, within(0.1f));
     }
 
     @Test
     void keyFramesSpanAVideoOfAnyLength() {
         assertThat(StagedPrediction.keyFrames(new FrameRange(16, 32), 40, frame -> frame / 24.0, 8))
-                .containsExactly(16, 19, 22, 25, 28, 31);
+                .containsExactly(17, 20, 24, 27, 30);
         assertThat(StagedPrediction.keyFrames(new FrameRange(0, 3), 3, frame -> frame, 8))
                 .containsExactly(0, 1, 2);
         assertThat(StagedPrediction.keyFrames(new FrameRange(16, 17), 17, frame -> frame, 8))
@@ -71,10 +159,7 @@ class StagedPredictionTest {
         for (int first = 0; first < 70; first += 5) {
             NavigableSet<Integer> own =
                     StagedPrediction.keyFrames(new FrameRange(first, first + 5), 70, frame -> frame / 30.0, 8);
-            for (int frame = first; frame < first + 5; frame++) {
-                assertThat(own.floor(frame)).isEqualTo(whole.floor(frame));
-                assertThat(own.ceiling(frame)).isEqualTo(whole.ceiling(frame));
-            }
+            assertThat(own).isEqualTo(whole.subSet(first / 16 * 16, (first + 4) / 16 * 16 + 16));
         }
     }
 }

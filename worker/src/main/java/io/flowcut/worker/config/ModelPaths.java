@@ -1,0 +1,33 @@
+package io.flowcut.worker.config;
+
+import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.models.trained.ModelDescription;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Lets users name a trained model by one of its files, or by the output of its training. Workers of every release get its folder. */
+public final class ModelPaths {
+    private ModelPaths() {}
+
+    public static FlowCutConfig resolve(FlowCutConfig given) {
+        String named = given.pipeline().prediction().model();
+        if (!named.contains("/")) {
+            return given;
+        }
+        Location place = Location.of(named);
+        Stream<Location> candidates = List.of(ModelDescription.FILE, ModelDescription.GRAPH, ModelDescription.WEIGHTS)
+                        .contains(place.name())
+                ? Stream.of(place.parent())
+                : Stream.of(
+                        place, place.resolve("model"), place.resolve("training").resolve("model"));
+        try (AnyFiles files = new AnyFiles(given.storage().options(""))) {
+            return candidates
+                    .filter(folder -> files.isFile(folder.resolve(ModelDescription.FILE)))
+                    .findFirst()
+                    .filter(folder -> !folder.equals(place))
+                    .map(folder -> given.with("prediction.model", folder.toString()))
+                    .orElse(given);
+        }
+    }
+}
