@@ -38,7 +38,6 @@ record GuidedUpsampling(int radius) {
 
     /** The probability of each pixel of an image, from logits that were interpolated to its size. */
     float[] probabilities(RgbImage image, float[] logits) {
-
         // The smaller copy of a narrow image must not be empty.
         int full = Math.min(radius, Math.min(image.width(), image.height()));
         int reduced = Math.min(full, REDUCED_RADIUS);

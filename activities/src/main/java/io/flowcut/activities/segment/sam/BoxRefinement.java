@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * and a mask stays as it is where SAM is unsure or finds something else. SAM's memory is spent only where a track has lost its object. Not thread-safe.
  */
 final class BoxRefinement implements FurtherFrames.Subject {
-
     /** The predicted IoU that a mask needs which no proposer has found. */
     private static final double EXTENDING = 0.7;
 

@@ -8,7 +8,6 @@ import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.sam2.ImageEmbedding;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.models.store.ModelCard;
@@ -36,8 +35,8 @@ public final class SamSizes {
             "mallard-water",
             "rollerblade");
 
-    private static final ImageTensor IMAGES = new ImageTensor(
-            new ModelCard.Input(ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD, 1, Optional.empty()));
+    private static final ModelCard.Input INPUT =
+            new ModelCard.Input(ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD, 1, Optional.empty());
 
     private SamSizes() {}
 
@@ -88,9 +87,11 @@ public final class SamSizes {
                 Math.min(frame.height(), object.bottom() + margin) - top);
         RgbImage image = new RgbImage(crop.width(), crop.height(), crop.cut(frame.pixels(), frame.width(), 3));
         Rle expected = Rle.encode(truth.cut(crop)).resized(side / 4, side / 4);
-        ImageEmbedding seen = sam.see(IMAGES.of(List.of(image), side, side));
+
         ProposalVote vote = new ProposalVote(expected, expected);
-        MaskPrompts.of(expected.decode()).forEach(one -> vote.add(sam.propose(seen, one.prompt()), one.votes()));
+        try (ImageEmbedding seen = sam.see(SamSegmenter.stretched(image, side), INPUT)) {
+            MaskPrompts.of(expected.decode()).forEach(one -> vote.add(sam.propose(seen, one.prompt()), one.votes()));
+        }
         float[] logits = vote.winner().orElseThrow().logits();
         return expected.iou(Rle.encode(
                 BinaryMask.where(side / 4, side / 4, new Box(0, 0, side / 4, side / 4), pixel -> logits[pixel] > 0)));
