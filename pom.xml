@@ -78,6 +78,7 @@
     <commons.lang.version>3.18.0</commons.lang.version>
     <caffeine.version>3.2.4</caffeine.version>
     <twelvemonkeys.version>3.15.0</twelvemonkeys.version>
+    <arrow.version>18.3.0</arrow.version>
     <parquet.floor.version>2.3</parquet.floor.version>
     <mlflow.version>2.17.2</mlflow.version>
     <tribuo.version>4.3.2</tribuo.version>

@@ -58,6 +58,12 @@
       <version>${twelvemonkeys.version}</version>
     </dependency>
     <dependency>
+      <!-- The types of Arrow's schema alone, which has the units of a Parquet table's durations. -->
+      <groupId>org.apache.arrow</groupId>
+      <artifactId>arrow-format</artifactId>
+      <version>${arrow.version}</version>
+    </dependency>
+    <dependency>
       <!-- Apache's Parquet writer, with stand-ins for Hadoop. Other programs' tables are decompressed without native code. -->
       <groupId>blue.strategic.parquet</groupId>
       <artifactId>parquet-floor</artifactId>

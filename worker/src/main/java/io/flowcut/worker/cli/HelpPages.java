@@ -34,6 +34,8 @@ final class HelpPages {
             "Operate a cluster", "worker temporal tracking gc");
 
     private static final Map<String, String> OPTIONS = ImmutableMap.of(
+            "Estimate",
+            "--frames --videos --measured --workers --price --cores",
             "Output",
             "--out --name --append --replace --layout --preview --register",
             "Method (by default, objects are found by their motion and appearance)",
@@ -99,7 +101,9 @@ final class HelpPages {
                     .flatMap(name -> Stream.ofNullable(help.commandSpec().findOption(name)))
                     .toList();
             rest.removeAll(options);
-            text.append(heading(heading)).append(help.optionListExcludingGroups(options));
+            if (!options.isEmpty()) {
+                text.append(heading(heading)).append(help.optionListExcludingGroups(options));
+            }
         });
         return text + heading("Other options") + help.optionListExcludingGroups(rest);
     }

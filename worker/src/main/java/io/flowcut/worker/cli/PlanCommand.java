@@ -44,6 +44,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut plan --preset best",
+            "  flowcut plan --detector detr-resnet-50 --classes person",
             "  flowcut label sample/ --out out/sample",
             "  flowcut plan --frames 750000 --measured out/sample --workers 16 --price 0.9"
         })
@@ -78,6 +79,9 @@ final class PlanCommand extends BaseCommand {
     private int cores = Runtime.getRuntime().availableProcessors();
 
     @Mixin
+    private MethodOptions method;
+
+    @Mixin
     private ConfigOptions config;
 
     @Mixin
@@ -90,7 +94,8 @@ final class PlanCommand extends BaseCommand {
             printSteps();
             return;
         }
-        boolean settings = Stream.of("--config", "--set", "--preset").anyMatch(this::isGiven);
+        boolean settings = Stream.of("--config", "--set", "--preset").anyMatch(this::isGiven)
+                || !method.settings().isEmpty();
         require(
                 isGiven("--frames") && isGiven("--measured") && !settings,
                 "an estimate needs --frames and --measured, and takes no settings: they are those of the measured run");
@@ -209,7 +214,9 @@ final class PlanCommand extends BaseCommand {
         Planner run;
         try (WorkFolder work = new WorkFolder()) {
             given = loadWithModel(
-                    config, List.of(), storage -> storage.options(work.path().toString()));
+                    config,
+                    method.settings(),
+                    storage -> storage.options(work.path().toString()));
             try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
                     AnyFiles files = new AnyFiles(given.storage().options(""))) {
                 run = Planner.of(given.pipeline(), Networks.of(runtime, Architectures.TRAINABLE, files));

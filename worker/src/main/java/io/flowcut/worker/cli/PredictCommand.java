@@ -37,6 +37,6 @@ final class PredictCommand extends LabelCommand {
 
     @Override
     List<String> settings() {
-        return List.of("prediction.model=" + VideoOptions.forAllWorkers(model));
+        return List.of("prediction.model=" + MethodOptions.forAllWorkers(model));
     }
 }

@@ -134,4 +134,16 @@ class PlanCommandTest extends CommandTest {
                         "prompts, on the queue flowcut-gpu",
                         "crf, on the queue flowcut-gpu");
     }
+
+    @Test
+    void theOptionsOfAMethodGiveThePlanOfTheirSettings() {
+        assertThat(run("plan", "--set", "prompts.path=boxes", "--set", "prompts.addMissing=true"))
+                .isZero();
+        String bySettings = out.toString();
+        out.getBuffer().setLength(0);
+
+        assertThat(run("plan", "--prompts", "boxes", "--add-missing")).isZero();
+
+        assertThat(out.toString()).isEqualTo(bySettings).contains("by prompts and motion");
+    }
 }

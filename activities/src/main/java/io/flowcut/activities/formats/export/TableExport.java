@@ -16,6 +16,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.video.arena.Arena;
+import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.activities.video.arena.Figure;
 import io.flowcut.activities.video.arena.FrameRate;
 import io.flowcut.workflows.error.FlowCutException;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,12 +68,15 @@ final class TableExport {
         List<String> zones = new ArrayList<>();
         List<String> directions = new ArrayList<>();
         boolean namedRegions = false;
+        Set<ArenaFile.OfVideo> taken = new HashSet<>();
         for (LabelledVideo video : dataset.videos()) {
+            entry(video, images).ifPresent(taken::add);
             Arena arena = arena(video, images);
             zones(video, arena).forEach(zone -> addColumn(zones, zone.name()));
             lines(video, arena).forEach(line -> line.directions().forEach(name -> addColumn(directions, name)));
             namedRegions |= !arena.regions().isEmpty();
         }
+        options.file().unused(taken).ifPresent(export::note);
         boolean ascii = isAscii();
         boolean regions = namedRegions
                 || dataset.videos().stream()
@@ -156,9 +161,15 @@ final class TableExport {
         return new FrameSize(video.width(), video.height());
     }
 
-    private Arena drawn(LabelledVideo video, DatasetImages images) {
+    private Optional<ArenaFile.OfVideo> entry(LabelledVideo video, DatasetImages images) {
         return options.file()
-                .of(video.name(), images.source(video).map(SourceVideo::digest).orElse(""));
+                .own(video.name(), images.source(video).map(SourceVideo::digest).orElse(""));
+    }
+
+    private Arena drawn(LabelledVideo video, DatasetImages images) {
+        return entry(video, images)
+                .map(ArenaFile.OfVideo::arena)
+                .orElse(options.file().all());
     }
 
     private Arena arena(LabelledVideo video, DatasetImages images) {

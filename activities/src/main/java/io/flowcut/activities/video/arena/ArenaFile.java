@@ -11,6 +11,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.TextFile;
+import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +34,15 @@ import org.jspecify.annotations.Nullable;
 public record ArenaFile(Arena all, List<OfVideo> videos) {
     public static final ArenaFile EMPTY = new ArenaFile(Arena.NONE, List.of());
 
+    private static final int NAMED = 5;
+
     private static final String HEADING = """
             # For flowcut label --arena and flowcut export --arena. Numbers are pixels from the top left corner:
             # a rectangle is X,Y,WIDTH,HEIGHT, a circle X,Y,RADIUS, and a line or polygon X1,Y1,X2,Y2,...
             """;
+
+    private static final Pattern WRONG_SPACE =
+            Pattern.compile("(?m)^[ -]*[\\t\\u00a0\\u202f]|^[^#\\n]*:[\\u00a0\\u202f]");
 
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -46,7 +55,15 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
      *
      * @param sha256 the content of its video. Where a person has left that out, it is empty, and the name tells the video
      */
-    public record OfVideo(String name, String sha256, Arena arena) {}
+    public record OfVideo(String name, String sha256, Arena arena) {
+        /** People write the name of the file, from which the id differs by its ending, its spaces and its accents. */
+        private boolean gives(String id) {
+            return sha256.isEmpty()
+                    && Stream.of(name, name.replaceFirst("\\.[A-Za-z]\\w{1,3}$", ""))
+                            .map(VideoIds::safe)
+                            .anyMatch(id::equals);
+        }
+    }
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     private record Written(
@@ -91,14 +108,26 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
                     .map(String::valueOf)
                     .sorted()
                     .collect(Collectors.joining(", "));
-            throw refusal(file, "unknown key " + e.getPropertyName() + "; known there: " + known, e);
+            String cause = "unknown key " + e.getPropertyName() + "; known there: " + known;
+            throw refusal(file, wrongSpace(text).orElse(cause), e);
         } catch (JsonProcessingException e) {
             String line =
                     e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + " ";
-            throw refusal(file, line + "is not as in an arena.yaml, or repeats a name", e);
+            throw refusal(file, wrongSpace(text).orElse(line + "is not as in an arena.yaml, or repeats a name"), e);
         } catch (FlowCutException e) {
             throw refusal(file, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Editors and web pages leave these behind, and nobody sees them. */
+    private static Optional<String> wrongSpace(String text) {
+        Matcher space = WRONG_SPACE.matcher(text);
+        if (!space.find()) {
+            return Optional.empty();
+        }
+        String kind = space.group().endsWith("\t") ? "a tab" : "a no-break space";
+        return Optional.of("line " + text.substring(0, space.end()).lines().count() + " has " + kind
+                + " where YAML needs plain spaces");
     }
 
     private static Arena parse(Arena.@Nullable Written written) {
@@ -124,7 +153,26 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
                 .findFirst()
                 .or(() -> videos.stream()
                         .filter(video -> video.sha256.isEmpty() && video.name.equals(name))
-                        .findFirst());
+                        .findFirst())
+                .or(() -> {
+                    List<OfVideo> fitting =
+                            videos.stream().filter(video -> video.gives(name)).toList();
+                    return fitting.size() == 1 ? Optional.of(fitting.get(0)) : Optional.empty();
+                });
+    }
+
+    /** A warning that names the entries which no video has taken. */
+    public Optional<String> unused(Set<OfVideo> taken) {
+        List<String> names = videos.stream()
+                .filter(video -> !taken.contains(video))
+                .map(OfVideo::name)
+                .toList();
+        if (names.isEmpty()) {
+            return Optional.empty();
+        }
+        String more = names.size() > NAMED ? " and " + (names.size() - NAMED) + " more" : "";
+        return Optional.of("entries of the arena file fit none of these videos, and are not used: "
+                + names.stream().limit(NAMED).collect(Collectors.joining(", ")) + more);
     }
 
     /** A video's own arena, or else the common one. */

@@ -12,17 +12,24 @@ import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the name of an arena file in {@code footage.region} with the regions that the file has for a video. They become masks in the store, as
  * mask images do, so workers of every release can label the video, and other regions under the same name are another job.
  */
 public final class ArenaRegions {
+    private static final Logger LOG = LoggerFactory.getLogger(ArenaRegions.class);
+
     private final Storage storage;
+    private final Set<ArenaFile.OfVideo> taken = new HashSet<>();
     private final Map<String, ArenaFile> files = new HashMap<>();
     private final Map<Arena, Map<String, ArtifactRef>> stored = new HashMap<>();
 
@@ -43,6 +50,7 @@ public final class ArenaRegions {
             all.add(apply(video));
             counted.finished(all.size());
         }
+        files.forEach((name, file) -> file.unused(taken).ifPresent(warning -> LOG.warn("{}: {}", name, warning)));
         return all;
     }
 
@@ -75,7 +83,9 @@ public final class ArenaRegions {
         String digest = file.digests().isEmpty()
                 ? ""
                 : VideoContent.among(storage, video.uri(), file.digests()).orElse("");
-        return file.of(video.videoId(), digest);
+        Optional<ArenaFile.OfVideo> own = file.own(video.videoId(), digest);
+        own.ifPresent(taken::add);
+        return own.map(ArenaFile.OfVideo::arena).orElse(file.all());
     }
 
     /** The masks of its regions in their order, under the names that messages give them. */

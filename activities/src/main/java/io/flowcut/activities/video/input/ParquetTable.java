@@ -20,6 +20,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.parquet.ParquetReadOptions;
 import org.apache.parquet.column.page.PageReadStore;
@@ -65,13 +66,17 @@ final class ParquetTable {
             MessageType schema =
                     new MessageType("list", readable(reader.getFileMetaData().getSchema()));
             reader.setRequestedSchema(schema);
+            Map<List<String>, Integer> durations =
+                    ArrowDurations.of(reader.getFileMetaData().getKeyValueMetaData());
             long number = 0;
             for (PageReadStore pages = reader.readNextRowGroup(); pages != null; pages = reader.readNextRowGroup()) {
                 RecordReader<Group> records = new ColumnIOFactory()
                         .getColumnIO(schema)
                         .getRecordReader(pages, new GroupRecordConverter(schema));
                 for (long i = 0; i < pages.getRowCount(); i++) {
-                    rows.accept(ListRow.ofJson(file + " row " + ++number, json(records.read())));
+                    JsonNode row = json(records.read());
+                    durations.forEach((path, places) -> toSeconds(row, path, places));
+                    rows.accept(ListRow.ofJson(file + " row " + ++number, row));
                 }
             }
         } catch (FlowCutException | StepStoppedException e) {
@@ -80,6 +85,15 @@ final class ParquetTable {
             // The library reports damage by exceptions of many types.
             String cause = FlowCutException.oneLine(Throwables.getRootCause(e).getMessage());
             throw new FlowCutException(ErrorType.BAD_INPUT, file + ": cannot be read as Parquet: " + cause, e);
+        }
+    }
+
+    private static void toSeconds(JsonNode row, List<String> path, int places) {
+        JsonNode cell = row.path(path.get(0));
+        if (path.size() > 1) {
+            toSeconds(cell, path.subList(1, path.size()), places);
+        } else if (cell.isTextual() && row instanceof ObjectNode object) {
+            object.set(path.get(0), DecimalNode.valueOf(new BigDecimal(new BigInteger(cell.asText()), places)));
         }
     }
 

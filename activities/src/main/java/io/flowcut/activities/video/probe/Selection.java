@@ -22,12 +22,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
 
 /** Turns what the user chose of a video into its frames and pixels, and refuses a choice that the video does not have. */
 public record Selection(VideoSource source, ArtifactStore store) {
     /** Time stamps are rounded, in some containers to milliseconds. */
     private static final double ROUNDING = 0.001;
+
+    private static final int FAR_BEYOND = 100;
 
     private FlowCutException refusal(String cause) {
         return FlowCutException.badInput(Location.of(source.uri()), cause);
@@ -48,6 +51,20 @@ public record Selection(VideoSource source, ArtifactStore store) {
                     + " frames, the last at " + last);
         }
         return new FrameSampler(new LabelledFrames(first, end, 1), seconds, settings.fps()).process();
+    }
+
+    /** An end so far beyond the video that it probably has another unit, such as milliseconds. */
+    Optional<String> doubtfulEnd(VideoIndex index) {
+        String end = source.settings().end();
+        if (end.isEmpty() || index.frames() < 2) {
+            return Optional.empty();
+        }
+        double length =
+                FootageConfig.isFrame(end) ? index.frames() : index.seconds().applyAsDouble(index.frames() - 1);
+        return FootageConfig.value(end) > FAR_BEYOND * length
+                ? Optional.of("the end " + end + " is more than " + FAR_BEYOND
+                        + " times its length, and so has no effect; times are read as seconds")
+                : Optional.empty();
     }
 
     /** Labelled frames a second, on average. */

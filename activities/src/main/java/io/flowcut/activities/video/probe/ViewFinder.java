@@ -133,6 +133,7 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         }
         String viewDigest = asItIs ? null : digest.hex();
         List<String> warnings = warnings(layout, places.length, whole.warnings());
+        selection.doubtfulEnd(whole.index()).ifPresent(warnings::add);
         Probed probed = new Probed(
                 video.digest(), frames, video.width(), video.height(), warnings, viewDigest, places.length, footage);
         VideoInfo info = probed.info(video.source(), video.index(), view);

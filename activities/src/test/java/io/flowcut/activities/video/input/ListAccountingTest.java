@@ -82,6 +82,22 @@ class ListAccountingTest {
         }
     }
 
+    @Test
+    void durationsOfADataFrameAreSecondsInAnyUnit() throws Exception {
+        MakersPython.run(MakersPython.READERS, "/collections/durations.py", folder);
+        for (String unit : List.of("s", "ms", "us", "ns")) {
+            InputResolver resolver = new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT);
+            List<VideoSource> videos = resolver.resolve(
+                    List.of(folder.resolve(unit + ".parquet").toString()), new KnownVideos(), done -> {});
+
+            assertThat(videos)
+                    .as(unit)
+                    .map(video ->
+                            video.settings().start() + "-" + video.settings().end())
+                    .containsExactly("2-90", "3-");
+        }
+    }
+
     private void check(List<Row> rows, String list) {
         InputResolver resolver = new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT);
         List<VideoSource> videos =

@@ -347,6 +347,15 @@ class FootageTest {
                 .containsExactly(all);
     }
 
+    @Test
+    void anEndFarBeyondTheVideoGetsAWarning() throws Exception {
+        Path video = video(4, frame -> scene(WIDTH, HEIGHT, 2 * frame));
+
+        assertThat(probe(video, "'end': 120").warnings())
+                .anyMatch(warning -> warning.startsWith("the end 120 is more than"));
+        assertThat(probe(video, "'end': 5").warnings()).noneMatch(warning -> warning.startsWith("the end"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'start': 5                   | clip.mp4: no frame lies from 5 to the end; the video has 4 frames
