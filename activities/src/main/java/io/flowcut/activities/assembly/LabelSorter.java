@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelRun.SourceVideo;
@@ -208,7 +209,7 @@ final class LabelSorter {
             if (seen.pixels().area() == 0) {
                 continue;
             }
-            if (complete || seen.track().score() >= 1) {
+            if (complete || Scores.isChecked(seen.track().score())) {
                 sorted.given().add(seen);
             } else if (kind == Kind.CONFIRMED && hasUsualArea(seen) && hasUsualShape(seen) && agrees(seen, inCopy)) {
                 sorted.confirmed().add(seen);
@@ -286,7 +287,7 @@ final class LabelSorter {
             for (int near : List.of(Math.max(0, position - distance), position + distance)) {
                 for (Seen<Track> seen : masks.at(labelled.frame(near))) {
                     if (kinds.get(seen.index()) != Kind.REFUTED
-                            && seen.track().score() < 1
+                            && !Scores.isChecked(seen.track().score())
                             && placed.add(seen.index())) {
                         sorted.suspected().add(seen.pixels());
                     }

@@ -2,6 +2,7 @@ package io.flowcut.activities.classes;
 
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.error.ErrorType;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** A folder with a folder of images for each class: {@code CLASS/*.jpg}. */
 public final class ExampleFolder {
 
-    private static final Pattern IMAGE = Pattern.compile("(?is)[^.].*\\.(jpe?g|png|webp|bmp|tiff?)");
+    private static final Pattern IMAGE = Pattern.compile("(?is)[^.].*\\.(" + ImageNames.ENDINGS + ")");
 
     /** Images of which OpenCV reads some kinds. */
     private static final Pattern OTHER_IMAGE = Pattern.compile(

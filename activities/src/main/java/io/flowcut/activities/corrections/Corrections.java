@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
@@ -98,7 +99,9 @@ public record Corrections(
 
         /** The masks that a person drew or vouched for. Only these may teach a model. */
         public List<TrackMask> own() {
-            return track.masks().stream().filter(mask -> mask.score() == 1).toList();
+            return track.masks().stream()
+                    .filter(mask -> Scores.isChecked(mask.score()))
+                    .toList();
         }
 
         boolean staysOpen() {

@@ -3,6 +3,7 @@ package io.flowcut.activities.corrections;
 import com.google.common.collect.Lists;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class GuessedOrigins {
             boolean deleted = madeOf.isEmpty();
             madeOf.addAll(EditOrigins.unrecorded(masks));
             boolean drawn = deleted
-                    && masks.stream().allMatch(mask -> mask.score() == 1)
+                    && masks.stream().allMatch(mask -> Scores.isChecked(mask.score()))
                     && found.stream().noneMatch(track -> Pieces.areEqual(track.masks(), Pieces.byFrame(masks)));
             CheckedTrack track = drawn ? new CheckedTrack(new Track(1, 1, masks), Corrections.OBJECT, Map.of()) : null;
             guessed.add(new Removal(Corrections.digest(masks), madeOf, deleted, track));

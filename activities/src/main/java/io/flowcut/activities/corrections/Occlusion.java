@@ -4,6 +4,7 @@ import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
@@ -65,7 +66,8 @@ final class Occlusion {
     }
 
     private boolean isChecked(Seen<Track> seen) {
-        return layers.containsKey(seen.track().id()) && seen.mask().score() == 1;
+        return layers.containsKey(seen.track().id())
+                && Scores.isChecked(seen.mask().score());
     }
 
     private int layer(Seen<Track> seen) {

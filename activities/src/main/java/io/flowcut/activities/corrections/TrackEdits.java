@@ -8,6 +8,7 @@ import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.FrameRange;
@@ -440,14 +441,15 @@ public final class TrackEdits {
     }
 
     private boolean isOwn(Seen<Track> seen) {
-        return checked.containsKey(seen.track().id()) && seen.mask().score() == 1;
+        return checked.containsKey(seen.track().id())
+                && Scores.isChecked(seen.mask().score());
     }
 
     /** Whether a track has only masks that a person marked, of an object that the labelling has not found. */
     private boolean isMarkedOnly(int id) {
         return checked.containsKey(id)
                 && isOpen(id)
-                && track(id).masks().stream().allMatch(mask -> mask.score() == 1)
+                && track(id).masks().stream().allMatch(mask -> Scores.isChecked(mask.score()))
                 && new NearbyTracks<>(found, Track::masks)
                         .sameAs(track(id).masks())
                         .isEmpty();
@@ -474,7 +476,7 @@ public final class TrackEdits {
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
         for (TrackMask mask : track(id).masks()) {
             masks.put(mask.frame(), mask.mask());
-            if (checked.containsKey(id) ? mask.score() < 1 : learned) {
+            if (checked.containsKey(id) ? !Scores.isChecked(mask.score()) : learned) {
                 scores.put(mask.mask(), OpenTracks.found(mask).score());
             }
         }

@@ -2,6 +2,7 @@ package io.flowcut.activities.doubts;
 
 import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.View;
@@ -79,6 +80,6 @@ record TrackSummary(int[] frames, double score, int jumps, int unmoved, boolean 
 
     /** Tracks that a person gave or checked have the score 1. */
     boolean isChecked() {
-        return score == 1;
+        return Scores.isChecked(score);
     }
 }

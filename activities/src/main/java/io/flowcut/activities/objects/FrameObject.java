@@ -1,6 +1,7 @@
 package io.flowcut.activities.objects;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.flowcut.workflows.video.Box;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param identity null where the matching has to find it
  * @param category the name of its class; null where it has none
  * @param embedding its appearance; null where the proposer gives none
- * @param stirring how plainly its pixels have changed over the last frames, in [0, 1]; 0 where the proposer does not measure that
+ * @param activity how plainly its pixels have changed over the last frames, in [0, 1]; 0 where the proposer does not measure that
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FrameObject(
@@ -31,8 +32,8 @@ public record FrameObject(
         @Nullable String category,
         @Nullable Embedding embedding,
 
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        float stirring) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonProperty("stirring")
+        float activity) {
 
     public FrameObject {
         if (!(score >= 0 && score <= 1)) {
@@ -67,14 +68,14 @@ public record FrameObject(
 
     /** The same with what else is known of it. */
     public FrameObject with(@Nullable Identity identity, @Nullable String category, @Nullable Embedding embedding) {
-        return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding, stirring);
+        return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding, activity);
     }
 
     public FrameObject with(Rle other) {
-        return new FrameObject(other, boxOnly, score, colours, identity, category, embedding, stirring);
+        return new FrameObject(other, boxOnly, score, colours, identity, category, embedding, activity);
     }
 
-    public FrameObject stirringBy(double measured) {
+    public FrameObject withActivity(double measured) {
         return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding, (float) measured);
     }
 

@@ -54,10 +54,10 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
             return category == null ? ClassNames.NONE : category;
         }
 
-        /** Whether it is ground truth, or a person checked it. Only these have the score 1. */
+        /** Whether it is ground truth, or a person checked it.  */
         @JsonIgnore
         public boolean isTrue() {
-            return score >= 1;
+            return Scores.isChecked(score);
         }
 
         /** The object as a track through the segment's own frames, whose first is 0. */

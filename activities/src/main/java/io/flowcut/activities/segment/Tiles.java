@@ -34,7 +34,7 @@ public final class Tiles {
     /** The whole image is the last. */
     private final List<Box> views = new ArrayList<>();
 
-    private record Found(Box view, Box box, FrameObject object) {}
+    private record TileDetection(Box view, Box box, FrameObject object) {}
 
     /** @param count tiles along each side; 1 for the whole image alone */
     public Tiles(RgbImage image, int count) {
@@ -72,21 +72,21 @@ public final class Tiles {
     }
 
     private List<FrameObject> merge(IntFunction<List<FrameObject>> objects) {
-        List<Found> all = new ArrayList<>();
+        List<TileDetection> all = new ArrayList<>();
         for (int i = 0; i < views.size(); i++) {
             Box view = views.get(i);
             for (FrameObject object : objects.apply(i)) {
                 Rle placed = object.mask().placed(view.left(), view.top(), image.width(), image.height());
                 if (holds(view, placed.box())) {
-                    all.add(new Found(view, placed.box(), object.with(placed)));
+                    all.add(new TileDetection(view, placed.box(), object.with(placed)));
                 }
             }
         }
         all.sort(Comparator.comparingDouble(found -> -found.object().score()));
-        return Suppression.greedy(all, Tiles::isSame).map(Found::object).toList();
+        return Suppression.greedy(all, Tiles::isSame).map(TileDetection::object).toList();
     }
 
-    private static boolean isSame(Found one, Found other) {
+    private static boolean isSame(TileDetection one, TileDetection other) {
         return !one.view().equals(other.view())
                 && Objects.equals(one.object().category(), other.object().category())
                 && one.box().iou(other.box()) > SAME;

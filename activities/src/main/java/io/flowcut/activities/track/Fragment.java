@@ -14,13 +14,13 @@ import java.util.List;
 /**
  * A finished track that may be one individual, a part of its path, or none.
  *
- * @param stirring the mean of {@link FrameObject#stirring}
+ * @param activity the mean of {@link FrameObject#activity}
  */
-record Fragment(Track track, Traits traits, Course course, double stirring) {
+record Fragment(Track track, Traits traits, Course course, double activity) {
     private static final int SHORTEST_REST = 20;
 
-    Fragment(Track track, Traits traits, double stirring) {
-        this(track, traits, Course.of(track.masks()), stirring);
+    Fragment(Track track, Traits traits, double activity) {
+        this(track, traits, Course.of(track.masks()), activity);
     }
 
     /**
@@ -84,7 +84,7 @@ record Fragment(Track track, Traits traits, Course course, double stirring) {
 
     /** The same with another score. */
     Fragment with(Track scored) {
-        return new Fragment(scored, traits, course, stirring);
+        return new Fragment(scored, traits, course, activity);
     }
 
     /** Some of its masks, by their indices. */
@@ -94,7 +94,7 @@ record Fragment(Track track, Traits traits, Course course, double stirring) {
         }
         MaskSpill.Builder masks = spill.builder();
         track.masks().subList(from, end).forEach(masks::add);
-        return new Fragment(new Track(track.id(), track.score(), masks.build(), track.named()), traits, stirring);
+        return new Fragment(new Track(track.id(), track.score(), masks.build(), track.named()), traits, activity);
     }
 
     /**

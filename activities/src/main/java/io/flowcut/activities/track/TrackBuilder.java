@@ -71,7 +71,7 @@ public final class TrackBuilder {
     private Optional<FlowField> forward = Optional.empty();
 
     /** An object of the present frame, with the tracklet that goes on with it. */
-    private record Found(FrameObject object, Footprint cells, Optional<Tracklet> owner) {}
+    private record Association(FrameObject object, Footprint cells, Optional<Tracklet> owner) {}
 
     /** @param config masks of a score that is too low for it are left out by the caller */
     public TrackBuilder(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
@@ -104,7 +104,8 @@ public final class TrackBuilder {
         int rows = grid.map(FlowField::height)
                 .orElseGet(() -> CoarseFlow.cells(masks.height(), masks.width(), masks.height()));
         List<Link<Tracklet>> open = new ArrayList<>();
-        for (Found one : rules.individuals() ? individuals(masks, columns) : objects(masks, columns, rows, back)) {
+        for (Association one :
+                rules.individuals() ? individuals(masks, columns) : objects(masks, columns, rows, back)) {
             Tracklet owner = one.owner().orElseGet(this::begin);
             Link<Tracklet> link = linker.link(owner, one.cells());
             owner.see(frames, one.object(), one.cells(), frames == 0 ? 1 : link.stability());
@@ -130,14 +131,14 @@ public final class TrackBuilder {
     }
 
     /** Objects that are followed along the flow, or by their identities. */
-    private List<Found> objects(FrameObjects masks, int columns, int rows, Optional<FlowField> back) {
-        List<Found> found = new ArrayList<>();
+    private List<Association> objects(FrameObjects masks, int columns, int rows, Optional<FlowField> back) {
+        List<Association> found = new ArrayList<>();
         for (FrameObject object : masks.objects()) {
             Footprint cells = rules.keyFrames()
                     ? RigidMask.of(object, columns, back, rules)
                     : GridMask.of(object.mask(), columns, rows);
             if (cells.area() > 0) {
-                found.add(new Found(object, cells, Optional.ofNullable(identified.get(object.identity()))));
+                found.add(new Association(object, cells, Optional.ofNullable(identified.get(object.identity()))));
             }
         }
         Set<Tracklet> taken =
@@ -146,15 +147,15 @@ public final class TrackBuilder {
                 (tracklet, index) -> found.get(index).owner().isEmpty()
                         && !taken.contains(tracklet)
                         && tracklet.mayBe(found.get(index).object().identity());
-        linker.assign(found.stream().map(Found::cells).toList(), free).forEach((index, owner) -> {
-            Found one = found.get(index);
-            found.set(index, new Found(one.object(), one.cells(), Optional.of(owner)));
+        linker.assign(found.stream().map(Association::cells).toList(), free).forEach((index, owner) -> {
+            Association one = found.get(index);
+            found.set(index, new Association(one.object(), one.cells(), Optional.of(owner)));
         });
         return found;
     }
 
     /** Objects that are followed by their own motion. A mask in which several are expected is divided among them. */
-    private List<Found> individuals(FrameObjects masks, int columns) {
+    private List<Association> individuals(FrameObjects masks, int columns) {
         List<Body> bodies = new ArrayList<>();
         for (int i = 0; i < masks.objects().size(); i++) {
             FrameObject object = masks.objects().get(i);
@@ -177,15 +178,15 @@ public final class TrackBuilder {
                 .mapToDouble(Body::recentArea)
                 .toArray());
         FrameSize size = new FrameSize(masks.width(), masks.height());
-        List<Found> found = new ArrayList<>();
+        List<Association> found = new ArrayList<>();
         for (Contacts.Individual<Tracklet> one : new Contacts<>(linker, rules.count(), usualArea).process(bodies)) {
             FrameObject object = masks.objects().get(one.body().index());
             if (one.body().isPart()) {
                 object = new FrameObject(one.body().pixels().mask(size, size), MERGED * object.score())
                         .with(null, object.category(), object.embedding())
-                        .stirringBy(object.stirring());
+                        .withActivity(object.activity());
             }
-            found.add(new Found(object, one.body(), one.owner()));
+            found.add(new Association(object, one.body(), one.owner()));
         }
         return found;
     }
@@ -212,7 +213,7 @@ public final class TrackBuilder {
             double score = rules.needsEvidence() ? one.meanMaskScore() : one.score(rules.scorePower());
             if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
                 Track track = new Track(finished.size() + 1, score, one.masks(), one.named());
-                finished.add(new Fragment(track, one.settledTraits(), one.settledStirring()));
+                finished.add(new Fragment(track, one.settledTraits(), one.settledActivity()));
             } else if (rules.keepsUnlinked() && one.meanMaskScore() >= rules.confident()) {
                 unlinked.add(new Track(1, one.meanMaskScore(), one.masks(), one.named()));
             }

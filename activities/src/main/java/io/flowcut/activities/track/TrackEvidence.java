@@ -22,7 +22,7 @@ final class TrackEvidence {
     /** The life of what shows no sign of it, and the most that a track can have which stays in its place. */
     private static final double LIFELESS = 0.2;
 
-    private static final double IF_STIRRING = 0.8;
+    private static final double IF_ACTIVE = 0.8;
     private static final double IF_ALIKE = 0.55;
 
     /** So many of its diameters are a journey. A stone that is pushed about stays within one. */
@@ -56,7 +56,7 @@ final class TrackEvidence {
         this.frames = frames;
         usualArea = Fragment.usualArea(all);
         examples = all.stream()
-                .filter(one -> Math.max(travel(one, JOURNEY), stirring(one))
+                .filter(one -> Math.max(travel(one, JOURNEY), activity(one))
                                 * wholeness(one)
                                 * steadiness(one)
                                 * permanence(one)
@@ -86,7 +86,7 @@ final class TrackEvidence {
     private double life(Fragment one) {
         // Where all rest or drift, as sleeping mice and nuclei do, to stay in place says nothing against a track.
         double keepsPace = Math.max(ramp(pace, 1.2, 0.6), travel(one, Math.max(0.5, Math.min(JOURNEY, pace))));
-        double inPlace = Math.max(IF_STIRRING * Math.max(keepsPace, stirring(one)), IF_ALIKE * resemblance(one));
+        double inPlace = Math.max(IF_ACTIVE * Math.max(keepsPace, activity(one)), IF_ALIKE * resemblance(one));
         return Math.max(LIFELESS, Math.max(travel(one, JOURNEY), wholeness(one) * inPlace));
     }
 
@@ -94,8 +94,8 @@ final class TrackEvidence {
         return ramp(one.course().range(), 0.2 * lengths, lengths);
     }
 
-    private static double stirring(Fragment one) {
-        return ramp(one.stirring(), 0.25, 0.75);
+    private static double activity(Fragment one) {
+        return ramp(one.activity(), 0.25, 0.75);
     }
 
     /** What is far smaller than the others is often a piece of one, or the edge of something that was moved. */

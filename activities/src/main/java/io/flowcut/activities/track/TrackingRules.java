@@ -2,6 +2,9 @@ package io.flowcut.activities.track;
 
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.Settings;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * How the objects of a proposer are tracked.
@@ -36,6 +39,12 @@ public record TrackingRules(
         /** The pieces of one individual, or the children of one that has divided ({@link Divisions}). */
         DIVIDED
     }
+
+    /** The rules of the default's proposers, with which releases have stored tracks under keys that do not name them. Any change of them gives another key. */
+    private static final Set<String> UNKEYED = Set.of(
+            "TrackingRules[input=EVERY_FRAME, scorePower=2, parts=OCCLUDED, count=0, confident=0.5, keepsUnlinked=false]",
+            "TrackingRules[input=SMALL_OBJECTS, scorePower=1, parts=SEPARATE, count=0, confident=0.5, keepsUnlinked=false]",
+            "TrackingRules[input=BLOBS, scorePower=1, parts=DIVIDED, count=0, confident=0.5, keepsUnlinked=false]");
 
     /** What the tracker gets. */
     public enum Input {
@@ -92,6 +101,12 @@ public record TrackingRules(
         return new TrackingRules(input, scorePower, parts, count, confident, keeps);
     }
 
+    /** What the key of the matching has of these rules. The count is left to {@link ObjectCount#identity}. */
+    String identity() {
+        String rules = counting(0).toString();
+        return UNKEYED.contains(rules) ? "" : " " + rules + (keepsUnlinked ? " " + UnlinkedObjects.VERSION : "");
+    }
+
     boolean joinsParts() {
         return parts == Parts.OCCLUDED;
     }
@@ -124,7 +139,17 @@ public record TrackingRules(
     /** The settings as the tracker gets them. Every prompt belongs to a track, however short that is. */
     public MatchingConfig adapt(MatchingConfig given) {
         return prompts()
-                ? new MatchingConfig(MatchingConfig.DEFAULT.maxGap(), given.minIou(), given.relinkGap(), 1, 0, 0)
+                ? Settings.with(
+                        given,
+                        Map.of(
+                                "maxGap",
+                                MatchingConfig.DEFAULT.maxGap(),
+                                "minTrackFrames",
+                                1,
+                                "minMaskScore",
+                                0.0,
+                                "minTrackScore",
+                                0.0))
                 : given;
     }
 
@@ -132,13 +157,15 @@ public record TrackingRules(
     MatchingConfig inTrackedFrames(MatchingConfig given) {
         int step = input == Input.PROPAGATED ? KEY_FRAME_STEP : 1;
         int shortest = given.minTrackFrames() == 1 ? 1 : step * given.minTrackFrames();
-        return new MatchingConfig(
-                step * given.maxGap(),
-                given.minIou(),
-                step * given.relinkGap(),
-                shortest,
-                given.minMaskScore(),
-                given.minTrackScore());
+        return Settings.with(
+                given,
+                Map.of(
+                        "maxGap",
+                        step * given.maxGap(),
+                        "relinkGap",
+                        step * given.relinkGap(),
+                        "minTrackFrames",
+                        shortest));
     }
 
     /**

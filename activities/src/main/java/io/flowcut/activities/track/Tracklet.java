@@ -48,11 +48,11 @@ final class Tracklet {
     /** The masks of earlier sightings, which nothing can change any more. They may leave memory. */
     private MaskSpill.Builder settled;
 
-    /** The sums of the scores, of the stabilities and of the stirring of these. */
+    /** The sums of the scores, of the stabilities and of the activity of these. */
     private double settledScore;
 
     private double settledStability;
-    private double settledStirring;
+    private double settledActivity;
 
     /** The highest score of these. */
     private double settledBest;
@@ -169,7 +169,7 @@ final class Tracklet {
         settled = hasSettled() ? settled : other.settled;
         settledScore += other.settledScore;
         settledStability += other.settledStability;
-        settledStirring += other.settledStirring;
+        settledActivity += other.settledActivity;
         settledBest = Math.max(settledBest, other.settledBest);
         settledTraits = settledTraits.with(other.settledTraits);
         identified.addAll(other.identified);
@@ -221,7 +221,7 @@ final class Tracklet {
             settledScore += object.score();
             settledBest = Math.max(settledBest, object.score());
             settledStability += sighting.stability();
-            settledStirring += object.stirring();
+            settledActivity += object.activity();
         }
         if (keepsTraits) {
             settledTraits = settledTraits.with(old.stream());
@@ -235,8 +235,8 @@ final class Tracklet {
     }
 
     /** The mean of those that have settled. */
-    double settledStirring() {
-        return settledStirring / settled.size();
+    double settledActivity() {
+        return settledActivity / settled.size();
     }
 
     boolean hasSettled() {

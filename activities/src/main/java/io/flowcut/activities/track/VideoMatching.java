@@ -33,7 +33,7 @@ public record VideoMatching(ArtifactStore store) {
     /** To be raised when segments or tracks change for the same masks. */
     public static final int VERSION = 26;
 
-    /** Added to the key for what was {@link Found}. */
+    /** Added to the key for what was {@link StoredResult}. */
     private static final String RESULT = ".result";
 
     /** Keys that are looked up at a time. */
@@ -42,7 +42,7 @@ public record VideoMatching(ArtifactStore store) {
     /** How much was found; kept beside the artifacts for when they are reused. */
     private record Counts(int masks, int tracks, int segments) {}
 
-    private record Found(ArtifactRef chunks, ArtifactRef tracks, ArtifactRef segments, Counts counts) {}
+    private record StoredResult(ArtifactRef chunks, ArtifactRef tracks, ArtifactRef segments, Counts counts) {}
 
     /**
      * Where the distinct frames of a video are stored.
@@ -70,14 +70,7 @@ public record VideoMatching(ArtifactStore store) {
             MatchingConfig config,
             TrackingRules rules,
             StepProgress progress) {
-        Sha256 masks = new Sha256();
-        sources.masks().forEach(chunk -> masks.text(chunk.key().hex()));
-        String key = StepKey.of(STEP, VERSION)
-                .input(masks.hex() + (rules.keepsUnlinked() ? " unlinked " + UnlinkedObjects.VERSION : ""))
-                .input(video.source().videoId())
-                .input(ObjectCount.identity(rules.count(), video))
-                .config(config)
-                .hex();
+        String key = key(video, sources.masks(), config, rules).hex();
         Supplier<VideoMotion> motions =
                 () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
         return stored(video, key, () -> {
@@ -98,6 +91,16 @@ public record VideoMatching(ArtifactStore store) {
                 return commit(kept(sources, progress), tracks, segments);
             }
         });
+    }
+
+    public static StepKey key(VideoInfo video, List<Chunk> masks, MatchingConfig config, TrackingRules rules) {
+        Sha256 digest = new Sha256();
+        masks.forEach(chunk -> digest.text(chunk.key().hex()));
+        return StepKey.of(STEP, VERSION)
+                .input(digest.hex() + rules.identity())
+                .input(video.source().videoId())
+                .input(ObjectCount.identity(rules.count(), video))
+                .config(config);
     }
 
     /**
@@ -158,10 +161,10 @@ public record VideoMatching(ArtifactStore store) {
                 .iterator();
     }
 
-    private MatchingResult stored(VideoInfo video, String key, Supplier<Found> compute) {
+    private MatchingResult stored(VideoInfo video, String key, Supplier<StoredResult> compute) {
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            Optional<Found> known = find(key);
-            Found found = known.orElseGet(() -> keep(key, compute.get()));
+            Optional<StoredResult> known = find(key);
+            StoredResult found = known.orElseGet(() -> keep(key, compute.get()));
             int frames = video.view().frames();
             int reused = known.isPresent() ? frames : 0;
             return new MatchingResult(
@@ -177,23 +180,24 @@ public record VideoMatching(ArtifactStore store) {
         }
     }
 
-    private Optional<Found> find(String key) {
-        return StoredJson.find(store, key + RESULT, Found.class).flatMap(stored -> {
+    private Optional<StoredResult> find(String key) {
+        return StoredJson.find(store, key + RESULT, StoredResult.class).flatMap(stored -> {
             Optional<ArtifactRef> chunks = store.present(stored.chunks());
             Optional<ArtifactRef> tracks = store.present(stored.tracks());
             Optional<ArtifactRef> segments = store.present(stored.segments());
             return chunks.isEmpty() || tracks.isEmpty() || segments.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Found(chunks.get(), tracks.get(), segments.get(), stored.counts()));
+                    : Optional.of(new StoredResult(chunks.get(), tracks.get(), segments.get(), stored.counts()));
         });
     }
 
-    private Found commit(Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments) {
+    private StoredResult commit(Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments) {
         Counts counts = new Counts(VideoTracks.countMasks(tracks), tracks.size(), segments.count());
-        return new Found(StoredJson.write(store, kept), JsonLines.store(store, tracks), segments.commit(), counts);
+        return new StoredResult(
+                StoredJson.write(store, kept), JsonLines.store(store, tracks), segments.commit(), counts);
     }
 
-    private Found keep(String key, Found made) {
+    private StoredResult keep(String key, StoredResult made) {
         StoredJson.keep(store, key + RESULT, made);
         return made;
     }

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
@@ -54,7 +55,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
 
     /** Whether a track has a mask that a person gave as a prompt, and so counts as checked. */
     public static boolean isGiven(VideoInfo video, Track track) {
-        return video.source().prompts().isPresent() && track.score() == 1;
+        return video.source().prompts().isPresent() && Scores.isChecked(track.score());
     }
 
     /** Hands over one track after the other. The list of its masks is not to be kept. */

@@ -9,6 +9,7 @@ import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
@@ -64,7 +65,7 @@ public final class VideoSection {
                 .forEach(track -> classes.put(track.id(), givenClass(track)));
         corrections.tracks().forEach(checked -> classes.put(checked.track().id(), checked.category()));
         // An open track may have gone into another one, and left its number to a found one.
-        tracks.stream().filter(track -> track.score() < 1).forEach(track -> classes.remove(track.id()));
+        tracks.stream().filter(track -> !Scores.isChecked(track.score())).forEach(track -> classes.remove(track.id()));
         overlays = new MasksByFrame<>(tracks, Track::masks);
         size = new FrameSize(video.info().width(), video.info().height()).within(side);
     }

@@ -154,7 +154,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         requireFree(asked, root, Stream.of(OutputNames.MASKS, OutputNames.MASK_TABLE));
         LabelRequest all = asked.labelsInto(asked.output());
         RequestedLabels labels = new RequestedLabels(all, RequestedLabels.STAGE, requests.preparation(progress));
-        LearningInputs.Found found =
+        LearningInputs.Opened found =
                 new LearningInputs(labels, requests.worker()).open(RequestActivitiesImpl.settings(all));
         return new Layout(root, found.given(), found.given().request().config(), Optional.of(found.all()));
     }

@@ -59,7 +59,7 @@ public final class LearningInputs {
      * @param given the labels to learn from
      * @param all the videos that the model is to label, with their prompts
      */
-    public record Found(OpenedLabels given, OpenedLabels all) {}
+    public record Opened(OpenedLabels given, OpenedLabels all) {}
 
     /**
      * @param own the videos of the inputs, with their prompts
@@ -83,7 +83,7 @@ public final class LearningInputs {
         given = output.resolve(OutputNames.GIVEN);
     }
 
-    public Found open(PipelineConfig settings) {
+    public Opened open(PipelineConfig settings) {
         // The output folder that is learned from, if the prompts name one or there are none.
         String path = settings.prompts().path();
         Optional<Location> source =
@@ -131,7 +131,7 @@ public final class LearningInputs {
         Optional<String> name = asked.name().map(all -> all + "-given");
         LabelRequest request = new LabelRequest(asked.inputs(), given.uri(), Map.of(), name, /* replace= */ true);
         RequestedLabels first = new RequestedLabels(request, labels.run(), labels.preparation());
-        return new Found(first.openFound(taught, config), labels.openFound(videos.own(), unused, config));
+        return new Opened(first.openFound(taught, config), labels.openFound(videos.own(), unused, config));
     }
 
     /** The videos that have prompts or corrections. */
@@ -302,10 +302,10 @@ public final class LearningInputs {
         List<SourceVideo> earlier = ofSource.stream()
                 .filter(video -> config.prompts().given() || corrected.contains(video.digest()))
                 .toList();
-        Namesakes namesakes = new Namesakes(storage, inputs.videos(), earlier);
+        NameCollisions collisions = new NameCollisions(storage, inputs.videos(), earlier);
 
         List<VideoSource> all = new ArrayList<>(inputs.videos());
-        Map<String, String> digests = new HashMap<>(namesakes.digests());
+        Map<String, String> digests = new HashMap<>(collisions.digests());
         Set<String> listed = new HashSet<>(digests.values());
         Set<String> taken = all.stream().map(VideoSource::videoId).collect(Collectors.toCollection(HashSet::new));
         for (SourceVideo video : earlier) {
@@ -315,8 +315,8 @@ public final class LearningInputs {
             }
         }
         Map<String, String> prompts = new HashMap<>(inputs.prompts());
-        namesakes.inputs().forEach(video -> prompts.putIfAbsent(video.videoId(), ""));
-        Preparation.Found found =
+        collisions.inputs().forEach(video -> prompts.putIfAbsent(video.videoId(), ""));
+        Preparation.Prepared found =
                 labels.preparation().withPrompts(new Preparation.Inputs(all, prompts, UnusedRows.NONE), config);
         known.write(files, output);
         found.keepSummaries(files, output);

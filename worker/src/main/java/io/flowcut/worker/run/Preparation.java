@@ -68,7 +68,7 @@ public record Preparation(
         list(inputs, "", config, output, new StoredLabels(storage).videos(Location.of(output)));
     }
 
-    private record Listed(Found found, DatasetRequest request) {}
+    private record Listed(Prepared found, DatasetRequest request) {}
 
     private Listed list(List<String> named, String name, PipelineConfig config, String output, KnownVideos known) {
         Optional<AppendTarget> target = Optional.of(Location.of(RunManifest.published(output)))
@@ -76,7 +76,7 @@ public record Preparation(
                 .map(folder -> new AppendTarget(storage, folder));
         target.ifPresent(collection -> collection.reserveIds(known));
         Inputs inputs = resolve(named, config, known);
-        Found found = withPrompts(inputs, config);
+        Prepared found = withPrompts(inputs, config);
         PipelineConfig settings = JobClasses.read(config, storage);
         List<VideoSource> videos = found.videos();
         if (target.isPresent()) {
@@ -120,7 +120,7 @@ public record Preparation(
      *
      * @param prompts what was read of each file or folder of labels
      */
-    record Found(List<VideoSource> videos, List<LabelSummary> prompts) {
+    record Prepared(List<VideoSource> videos, List<LabelSummary> prompts) {
         /** Leaves them in an output folder for whoever writes its run.json. */
         void keepSummaries(FileSystem files, Location folder) {
             if (!prompts.isEmpty()) {
@@ -147,14 +147,14 @@ public record Preparation(
         return new Inputs(regions.apply(videos, progress), resolver.prompts(), resolver.unusedRows());
     }
 
-    Found withPrompts(Inputs inputs, PipelineConfig config) {
+    Prepared withPrompts(Inputs inputs, PipelineConfig config) {
         if (!config.prompts().given() && inputs.prompts().isEmpty()) {
-            return new Found(inputs.videos(), List.of());
+            return new Prepared(inputs.videos(), List.of());
         }
         ClassesConfig classes = config.classes();
         List<Definition> wanted = classes.byText() ? ClassFile.of(storage.files(), classes.names()) : List.of();
         PromptReader reader = new PromptReader(storage, config, wanted, progress);
-        Found found = new Found(reader.process(inputs.videos(), inputs.prompts()), reader.summaries());
+        Prepared found = new Prepared(reader.process(inputs.videos(), inputs.prompts()), reader.summaries());
         found.prompts().stream().limit(NOTED).map(LabelSummary::line).forEach(notes);
         int more = found.prompts().size() - NOTED;
         if (more > 0) {

@@ -51,7 +51,7 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
         FileSystem files = job.storage().files();
         Location output = job.output().place();
         Preparation.Inputs inputs = preparation.resolve(whole.inputs(), config, new KnownVideos());
-        Preparation.Found found = preparation.withPrompts(inputs, config);
+        Preparation.Prepared found = preparation.withPrompts(inputs, config);
         found.keepSummaries(files, output);
         List<VideoSource> all = found.videos();
         List<VideoSource> counted = spread(all, COUNTED);

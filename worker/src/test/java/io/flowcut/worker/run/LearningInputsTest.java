@@ -75,7 +75,7 @@ class LearningInputsTest {
             LabelRequest asked =
                     new LabelRequest(inputs.stream().map(Path::toString).toList(), out.toString());
             Preparation preparation = new Preparation(storage, FlowCutConfig.DEFAULT, false, done -> {}, notes::add);
-            LearningInputs.Found found = new LearningInputs(new RequestedLabels(asked, "run", preparation), settings)
+            LearningInputs.Opened found = new LearningInputs(new RequestedLabels(asked, "run", preparation), settings)
                     .open(settings.pipeline());
             Opened opened = new Opened(found.given().request(), new ArrayList<>(), new ArrayList<>());
             Preparation.forEachVideo(storage, found.given().request(), opened.taught()::add);

@@ -5,6 +5,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.formats.pairing.Pairing;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
@@ -35,7 +36,7 @@ public final class FrameFiles {
     private FrameFiles() {}
 
     public static boolean isImage(String name) {
-        return name.matches("(?i).+\\.(jpe?g|png|bmp|tiff?|webp)");
+        return ImageNames.isImage(name);
     }
 
     /**

@@ -7,10 +7,10 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Split;
-import io.flowcut.activities.video.input.Photographs;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
 import java.util.HashMap;
@@ -87,7 +87,7 @@ final class CocoExport {
             export.images().with(images -> {
                 single.forEach(video -> images.source(video)
                         .map(source -> Location.of(source.uri()))
-                        .filter(Photographs::isNamedLikeOne)
+                        .filter(file -> ImageNames.isImage(file.name()))
                         .ifPresent(file -> paths.put(video.name(), String.join("/", file.names()))));
                 return paths.size();
             });

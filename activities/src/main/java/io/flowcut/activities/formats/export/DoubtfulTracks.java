@@ -3,6 +3,7 @@ package io.flowcut.activities.formats.export;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class DoubtfulTracks {
             int[] labelled = dataset.labelledFrames(video);
             dataset.tracks(video, track -> {
                 Doubt doubt = judge(video, labelled, track, cuts);
-                if (doubt.doubt() > 0 && track.score() < 1) {
+                if (doubt.doubt() > 0 && !Scores.isChecked(track.score())) {
                     worst.add(doubt);
                 }
                 if (worst.size() > count) {

@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.objects.Ellipse;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ final class MeasuredTrack {
 
     /** Whether a person gave or accepted the present mask. */
     boolean isChecked() {
-        return score() == 1 && video.checked().contains(track.id());
+        return Scores.isChecked(score()) && video.checked().contains(track.id());
     }
 
     private Odometer odometer() {

@@ -3,6 +3,7 @@ package io.flowcut.activities.models.scene;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +11,6 @@ import java.util.TreeMap;
 
 /** Makes masks of the label images that a {@link SceneGraph} gives. */
 final class LabelMasks {
-    /** A score of 1 would say that a person checked the mask. */
-    private static final double HIGHEST_SCORE = 0.999;
 
     private LabelMasks() {}
 
@@ -40,7 +39,7 @@ final class LabelMasks {
                             > 0.5f;
                 });
                 if (mask.inside().area() > 0) {
-                    double score = Math.min(HIGHEST_SCORE, scores.values()[index]);
+                    double score = Scores.unchecked(scores.values()[index]);
                     masks.put(index, new FrameObject(mask.inFrame(width, height), score));
                 }
             }

@@ -59,13 +59,13 @@ final class SceneTeacher {
     /** The squares of background by the running sum of how hard they are. */
     private final NavigableMap<Double, Place> squares = new TreeMap<>();
 
-    private record Seen(SceneImage image, List<Found> instances, Tensor logits) {
+    private record Seen(SceneImage image, List<Detection> instances, Tensor logits) {
         float logit(int x, int y) {
             return logits.values()[y / SceneNetwork.STRIDE * logits.length(3) + x / SceneNetwork.STRIDE];
         }
     }
 
-    private record Found(Rle mask, double score, int category) {}
+    private record Detection(Rle mask, double score, int category) {}
 
     /**
      * @param network a {@link SceneGraph} with the foreground, for frames that are resized already
@@ -100,10 +100,10 @@ final class SceneTeacher {
         List<Tensor> outputs =
                 network.run("a frame", graph -> graph.run(image.rgb(), 1, image.height(), image.width(), 3));
         Tensor classes = outputs.get(2);
-        List<Found> instances = new ArrayList<>();
+        List<Detection> instances = new ArrayList<>();
         LabelMasks.of(outputs, 0, SPECK, image.width(), image.height()).forEach((index, object) -> {
             int category = Tensor.argmax(classes.values(), index * classes.length(2), classes.length(2));
-            instances.add(new Found(object.mask(), object.score(), category));
+            instances.add(new Detection(object.mask(), object.score(), category));
         });
         return new Seen(image.copy(), instances, outputs.get(3));
     }
@@ -117,7 +117,7 @@ final class SceneTeacher {
                                     && isSame(one.mask(), place.object().mask())))
                     .forEach(missed::add);
         }
-        for (Found one : seen.instances()) {
+        for (Detection one : seen.instances()) {
             if (image.share(one.mask(), owner -> owner > 0) > 0.5) {
                 givenScores.accept(one.score());
             } else if (image.share(one.mask(), owner -> owner == SceneImage.BACKGROUND) > 0.5) {
@@ -135,10 +135,10 @@ final class SceneTeacher {
     private SceneImage label(Seen seen, short empty) {
         SceneImage image = seen.image();
         double least = complete ? CONFIDENT : Math.max(CONFIDENT, ALIKE * givenScores.getAverage());
-        List<Found> open = new ArrayList<>(seen.instances());
+        List<Detection> open = new ArrayList<>(seen.instances());
         open.removeIf(one ->
                 image.share(one.mask(), owner -> owner == SceneImage.UNLABELLED || owner == SceneImage.DOUBTFUL) < 0.8);
-        for (Found one : open) {
+        for (Detection one : open) {
             Rle mask = one.mask();
             if (mistakes.getOrDefault(image.video(), List.of()).stream().anyMatch(wrong -> isSame(wrong, mask))) {
                 image.paint(mask, SceneImage.BACKGROUND);

@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,6 @@ import java.util.function.BiFunction;
  * @param logits (frames, instances, rows, columns)
  */
 record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
-    /** A score of 1 would say that a person checked the mask. */
-    private static final double HIGHEST_SCORE = 0.999;
 
     /**
      * @param withBoxes whether the graph multiplies objectness by a box's IoU. Thresholds expect the scale of either (as in FCOS, Tian et al. 2019)
@@ -126,7 +125,7 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
         boxes.forEach((instance, box) -> {
             Rle mask = owners.of(instance, box).inFrame(width, height);
             if (mask.area() > 0) {
-                masks.put(instance, new FrameObject(mask, Math.min(HIGHEST_SCORE, scores.values()[instance])));
+                masks.put(instance, new FrameObject(mask, Scores.unchecked(scores.values()[instance])));
             }
         });
         return masks;

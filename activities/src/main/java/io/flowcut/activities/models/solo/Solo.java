@@ -17,6 +17,7 @@ import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.InstanceModel.Summary;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.models.trained.ModelRecipe;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -86,14 +87,14 @@ public final class Solo implements Trainable {
     @Override
     public Summary summary(Path folder, String digest) {
         ModelDescription description = ModelDescription.read(folder);
-        boolean finalMasks = description.network().predictsBoxes();
+        ModelRecipe recipe = new ModelRecipe(description.network(), description.recipe());
         return new Summary(
                 digest,
                 true,
                 description.classes(),
-                finalMasks,
+                recipe.hasFinalMasks(),
                 /* ofScene= */ false,
-                /* staged= */ finalMasks && description.recipe() > 0);
+                recipe.predictsInStages());
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.models.trained.ModelRecipe;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
@@ -70,9 +71,8 @@ public final class SoloLearner implements Learner {
                 .orElse(config.network());
         this.earlier = earlier;
         loop = config.loop();
-        recipe = startsTrained() && clips.isPseudoLabelled()
-                ? SoloRecipe.of(loop).regularised()
-                : SoloRecipe.of(loop);
+        SoloRecipe usual = SoloRecipe.of(ModelRecipe.of(config));
+        recipe = startsTrained() && clips.isPseudoLabelled() ? usual.regularised() : usual;
         this.backbone = backbone;
         this.runtime = runtime;
         inference = Settings.with(clips.inference(network), Map.of("weights", network.weights()));

@@ -13,6 +13,7 @@ import io.flowcut.activities.models.solo.EncodedSample.Target;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.MaskLoss;
 import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -97,7 +98,7 @@ final class SoloLoss {
     private record Extent(Target target, float[] covered, int[] on, Box box) {
 
         float weight() {
-            return target.score() >= 1 ? CORRECTED_WEIGHT : 1;
+            return Scores.isChecked(target.score()) ? CORRECTED_WEIGHT : 1;
         }
     }
 

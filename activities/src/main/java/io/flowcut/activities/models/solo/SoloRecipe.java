@@ -1,6 +1,6 @@
 package io.flowcut.activities.models.solo;
 
-import io.flowcut.workflows.config.TrainingLoopConfig;
+import io.flowcut.activities.models.trained.ModelRecipe;
 
 /**
  * The constants in which the values of {@code training.recipe} differ. The head's layers are the same, so a training can start from a model of either.
@@ -50,7 +50,7 @@ record SoloRecipe(Loss loss, Suppression suppression, double dropout, EchoedSamp
         return new SoloRecipe(loss, once, FIRST.dropout, order, /* muon= */ false);
     }
 
-    static SoloRecipe of(TrainingLoopConfig loop) {
-        return loop.recipe() == 0 ? FIRST : CURRENT;
+    static SoloRecipe of(ModelRecipe recipe) {
+        return recipe.isFirst() ? FIRST : CURRENT;
     }
 }

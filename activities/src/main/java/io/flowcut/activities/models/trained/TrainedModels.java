@@ -56,17 +56,17 @@ public final class TrainedModels {
      * @param name as {@code prediction.model} says
      * @throws FlowCutException of type MissingModel when there is none
      */
-    public Found find(String name) {
+    public Resolved find(String name) {
         List<FileSystem.Entry> state = files(name, place(name));
         Summary summary = summaries.get(state, any -> read(name, state, folder -> summary(name, folder), none -> {}));
         Function<Path, InstanceModel> open =
                 folder -> architecture(folder).open(name, folder, summary, runtime, objectness);
         Supplier<InstanceModel> load = () -> read(name, state, open, InstanceModel::close);
-        return new Found(summary, () -> runtime.trained(summary.digest(), load));
+        return new Resolved(summary, () -> runtime.trained(summary.digest(), load));
     }
 
     /** A model as it was found. A step takes its key and its network from the same one, so that they cannot differ. */
-    public record Found(Summary summary, Supplier<Lease<InstanceModel>> leases) {
+    public record Resolved(Summary summary, Supplier<Lease<InstanceModel>> leases) {
         /**
          * Loads it, unless it is loaded.
          *

@@ -45,7 +45,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         }
     }
 
-    private static DetectorModel trained(String name, TrainedModels.Found model) {
+    private static DetectorModel trained(String name, TrainedModels.Resolved model) {
         InstanceModel.Summary summary = model.summary();
         if (!summary.seesSingleFrames()) {
             throw FlowCutException.config("detector.model: " + name

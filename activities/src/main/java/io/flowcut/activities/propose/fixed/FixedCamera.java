@@ -79,7 +79,7 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
     Verdict verdict(FrameRange shot) {
         progress.tally("shots tested for a fixed camera").finished(0);
         return StoredJson.computeIfAbsent(host.store(), key("fixed camera", shot), Verdict.class, () -> {
-            if (!look((size, read) -> Glance.isWorthASample(shot, size, read))) {
+            if (!look((size, read) -> CameraStillness.isWorthASample(shot, size, read))) {
                 return Verdict.NOTHING;
             }
             return keys.config().fixed().forced() ? scene(shot).verdict() : judge(shot);

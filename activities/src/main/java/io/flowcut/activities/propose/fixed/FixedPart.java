@@ -44,18 +44,18 @@ record FixedPart(
     /** A part's own background comes from at least so many frames before its end. */
     private static final int SAMPLED = 120;
 
-    private record Measured(Candidate candidate, double stirring) {}
+    private record Measured(Candidate candidate, double activity) {}
 
     List<FrameObjects> process(FrameRange part) {
         Subtraction subtraction = new Subtraction(background(part), scene.levels(), scene.examples());
-        Stirring stirring = new Stirring(scene.levels());
+        PixelActivity activity = new PixelActivity(scene.levels());
         List<List<List<Measured>>> byFrameAndRegion = new ArrayList<>();
         for (int t = part.first(); t < part.end(); t++) {
             Subtraction.Compared compared = subtraction.compare(reduced(t));
-            stirring.add(compared);
+            activity.add(compared);
             List<Measured> found = subtraction.candidates(compared).stream()
                     .filter(one -> count.each() == 0 || !scene.examples().isIntruder(one, count.each()))
-                    .map(one -> new Measured(one, stirring.of(one)))
+                    .map(one -> new Measured(one, activity.of(one)))
                     .toList();
             byFrameAndRegion.add(count.group(found, one -> mask(one.candidate.blob())));
         }
@@ -119,6 +119,6 @@ record FixedPart(
         double score = (FAINTEST + clarity * (CLEAREST - FAINTEST)) * (seen.alone() ? 1 : TOUCHING);
         return new FrameObject(mask(seen.pixels()), score)
                 .with(null, null, seen.pixels().appearance())
-                .stirringBy(source.stirring);
+                .withActivity(source.activity);
     }
 }

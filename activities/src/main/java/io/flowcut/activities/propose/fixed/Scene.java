@@ -35,7 +35,7 @@ record Scene(Background background, Background withoutMotionless, Levels levels,
     /** @param read gives a frame of the video */
     static Scene of(FrameRange shot, FrameSize frame, IntFunction<RgbImage> read) {
         Scene whole = atFittingSize(shot, frame, read);
-        if (whole.verdict.suits() || shot.size() <= LONG || !Glance.isStillThroughout(shot, frame, read)) {
+        if (whole.verdict.suits() || shot.size() <= LONG || !CameraStillness.isStillThroughout(shot, frame, read)) {
             return whole;
         }
         List<Scene> suited = new ArrayList<>();

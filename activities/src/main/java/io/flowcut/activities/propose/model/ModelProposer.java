@@ -48,7 +48,7 @@ public final class ModelProposer implements Proposer {
 
     private final PipelineConfig all;
     private final PredictionConfig config;
-    private final TrainedModels.Found model;
+    private final TrainedModels.Resolved model;
     private final InstanceModel.Summary summary;
     private final boolean inKeyFrames;
     private final Segmenter segmenter;

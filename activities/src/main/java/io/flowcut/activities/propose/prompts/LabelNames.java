@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.formats.labels.Label;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ final class LabelNames {
     private static final Pattern ROBOFLOW = Pattern.compile("(?i)([_-](jpe?g|png|bmp|webp))?\\.rf\\.[0-9a-z]{8,}$");
 
     private static final Pattern ENDINGS =
-            Pattern.compile("(?i)(\\.(jpe?g|png|bmp|webp|ome|tiff?|txt|csv|tsv|xml|json|zip))+$");
+            Pattern.compile("(?i)(\\.(" + ImageNames.ENDINGS + "|ome|txt|csv|tsv|xml|json|zip))+$");
     private static final String VIDEO = "[._](mp4|m4v|mov|avi|mkv|webm|mts|m2ts|mpe?g|wmv)";
     private static final Pattern VIDEO_ENDING = Pattern.compile("(?i)" + VIDEO + "$");
     private static final Pattern ROBOFLOW_SAMPLE = Pattern.compile("(?i)" + VIDEO + "-\\d+[_-][a-z]+\\.rf\\.[^/]*$");

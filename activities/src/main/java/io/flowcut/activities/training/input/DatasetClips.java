@@ -17,7 +17,9 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import io.flowcut.activities.models.trained.ModelRecipe;
 import io.flowcut.activities.models.trained.WholeFrame;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.output.Split;
@@ -98,15 +100,10 @@ public final class DatasetClips implements ClipSource {
     private final NetworkConfig inference;
     private final AugmentationConfig augmentation;
 
-    /** Whether annotated datasets count as complete. In the first recipe, a false object costs nothing there. */
-    private final boolean trustsAnnotation;
+    private final ModelRecipe recipe;
 
     private final boolean pseudoLabelled;
 
-    /**
-     * The default model fits checked labels without dropout, and would overfit the few poses that they show. Images that must not be mirrored keep their
-     * orientation.
-     */
     private final boolean rotates;
 
     private final long seed;
@@ -150,14 +147,15 @@ public final class DatasetClips implements ClipSource {
         examples = network.exportsGraph() ? train.singleFrames() : train;
         classes = train.classes();
         unreadable = new UnreadableVideos(dataset, Split.TRAIN, storage.files());
+        recipe = ModelRecipe.of(config);
         List<Example> samples =
-                network.predictsBoxes() ? dataset.load(Example.spread(examples, SIZE_SAMPLES)) : List.of();
-        inference = network.predictsBoxes() ? sizedForObjects(network, samples) : network;
+                recipe.sizesInputForObjects() ? dataset.load(Example.spread(examples, SIZE_SAMPLES)) : List.of();
+        inference = recipe.sizesInputForObjects() ? sizedForObjects(network, samples) : network;
         AugmentationConfig zoomed = config.augmentation().zoomed((double) inference.width() / network.width());
-        augmentation = network.predictsBoxes() && config.loop().recipe() > 0 ? asCrowdedAs(samples, zoomed) : zoomed;
-        trustsAnnotation = config.loop().recipe() > 0;
+        augmentation = recipe.pastesByDensity() ? asCrowdedAs(samples, zoomed) : zoomed;
+
         pseudoLabelled = areMostlyUnchecked(samples);
-        rotates = network.predictsBoxes() && config.loop().recipe() > 0 && !pseudoLabelled && augmentation.flip() > 0;
+        rotates = recipe.rotates(pseudoLabelled, augmentation);
         seed = config.loop().seed();
         clipFrames = config.loop().clipFrames();
         height = network.height();
@@ -169,8 +167,8 @@ public final class DatasetClips implements ClipSource {
         }
         digest = StepKey.of("clips", VERSION)
                 .input(dataset.digest())
-                .input(clipFrames + " frames, seed " + seed + (trustsAnnotation ? ", annotation is complete" : "")
-                        + (rotates ? ", rotated" : ""))
+                .input(clipFrames + " frames, seed " + seed
+                        + (recipe.trustsAnnotation() ? ", annotation is complete" : "") + (rotates ? ", rotated" : ""))
                 .config(network)
                 .config(augmentation)
                 .hex();
@@ -241,7 +239,11 @@ public final class DatasetClips implements ClipSource {
     private static boolean areMostlyUnchecked(List<Example> samples) {
         List<SegmentObject> objects =
                 samples.stream().flatMap(example -> example.objects().stream()).toList();
-        return 2 * objects.stream().filter(object -> object.score() < 1).count() > objects.size();
+        return 2
+                        * objects.stream()
+                                .filter(object -> !Scores.isChecked(object.score()))
+                                .count()
+                > objects.size();
     }
 
     @Override
@@ -314,7 +316,7 @@ public final class DatasetClips implements ClipSource {
     }
 
     private TrainingClip make(long position) {
-        if (inference.predictsBoxes() && size() <= SMALL_DATASET) {
+        if (recipe.readsMostFrames() && size() <= SMALL_DATASET) {
             // Before the first clip: most frames will be read, and decoding in order is much faster than seeking.
             var unused = decodeOnce.get();
         }
@@ -328,7 +330,7 @@ public final class DatasetClips implements ClipSource {
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::doubtful), TrainingClip.DOUBTFUL, placement);
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::refuted), TrainingClip.REFUTED, placement);
         if (random.uniform() < augmentation.copyPaste()) {
-            if (inference.predictsBoxes()) {
+            if (recipe.pastesCrowds()) {
                 List<CrowdPaste.Donor> chosen = Stream.generate(() -> donor(random))
                         .limit(DONORS)
                         .flatMap(Optional::stream)
@@ -345,7 +347,7 @@ public final class DatasetClips implements ClipSource {
             canvas.rotate(random.uniform(-MOST_DEGREES, MOST_DEGREES));
         }
         return canvas.clip(host.complete()
-                || (trustsAnnotation && host.video().annotated())
+                || (recipe.trustsAnnotation() && host.video().annotated())
                 || evidence.stream().allMatch(VideoEvidence.Frame::exhaustive));
     }
 

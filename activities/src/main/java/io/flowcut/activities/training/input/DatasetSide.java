@@ -80,25 +80,26 @@ public final class DatasetSide extends AbstractList<Example> {
     public Example get(int position) {
         Entry entry = entries.get(position);
         DatasetVideo video = Objects.requireNonNull(source.videos().get(entry.video()));
-        List<Found> found = new ArrayList<>();
+        List<SegmentInstance> found = new ArrayList<>();
         for (Run run : entry.runs()) {
             Example segment = new Example(video, run.frames(), objects(run, video), entry.complete());
             Example wanted =
                     single ? segment.part(run.frames().indexOf(entry.frames().get(0)), 1) : segment;
-            wanted.objects().forEach(object -> found.add(new Found(run.segment(), object)));
+            wanted.objects().forEach(object -> found.add(new SegmentInstance(run.segment(), object)));
         }
         if (single) {
             found.sort(Comparator.comparingDouble(one -> -one.object().score()));
         }
-        List<SegmentObject> distinct =
-                Suppression.greedy(found, Found::repeats).map(Found::object).toList();
+        List<SegmentObject> distinct = Suppression.greedy(found, SegmentInstance::repeats)
+                .map(SegmentInstance::object)
+                .toList();
         return new Example(video, entry.frames(), distinct, entry.complete());
     }
 
     /** @param segment the same number for the objects of one segment, which are different ones however much they overlap */
-    private record Found(long segment, SegmentObject object) {
+    private record SegmentInstance(long segment, SegmentObject object) {
 
-        boolean repeats(Found other) {
+        boolean repeats(SegmentInstance other) {
             return segment != other.segment
                     && object.masks().get(0).iou(other.object.masks().get(0)) > SAME;
         }

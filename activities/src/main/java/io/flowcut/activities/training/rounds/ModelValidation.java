@@ -100,7 +100,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
      * @param ofChampion what the champion has learned from
      */
     public Contest compare(
-            TrainedModels.Found model, TrainedModels.Found champion, TrainingVideos ofChampion, Contest contest) {
+            TrainedModels.Resolved model, TrainedModels.Resolved champion, TrainingVideos ofChampion, Contest contest) {
         if (model.summary().digest().equals(champion.summary().digest())) {
             return contest.preventedBy("the two are the same model");
         }
@@ -142,7 +142,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
         return doubts;
     }
 
-    private Validation score(TrainedModels.Found found, ValidationVideos videos) {
+    private Validation score(TrainedModels.Resolved found, ValidationVideos videos) {
         try (Lease<InstanceModel> loaded = found.open()) {
             return score(loaded.model(), videos, samples());
         }

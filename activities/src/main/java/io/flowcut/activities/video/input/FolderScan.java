@@ -4,7 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Parallel;
-import io.flowcut.activities.video.input.VideoIds.Found;
+import io.flowcut.activities.video.input.VideoIds.Candidate;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,13 +51,13 @@ final class FolderScan {
     private final StepProgress progress;
     private final StepProgress searched;
     private final ReentrantLock largeFolder = new ReentrantLock();
-    private final List<Found> found = new ArrayList<>();
+    private final List<Candidate> found = new ArrayList<>();
     private final Deque<String> above = new ArrayDeque<>();
     /**
      * Videos whose names have unusual endings, and folders of unusual images: they come after all others, whose numbers in
      * annotations.json must not depend on them.
      */
-    private final List<Found> later = new ArrayList<>();
+    private final List<Candidate> later = new ArrayList<>();
 
     /** The other files in folders of frames. */
     private final Map<Location, List<String>> besideFrames = new LinkedHashMap<>();
@@ -74,7 +74,7 @@ final class FolderScan {
     }
 
     /** @throws FlowCutException of type BadInput when there is no video in it */
-    List<Found> scan() {
+    List<Candidate> scan() {
         list(input).ifPresent(listed -> visit(input, listed));
         if (videos() == 0) {
             throw FlowCutException.badInput(input, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
@@ -83,8 +83,8 @@ final class FolderScan {
     }
 
     /** Names the files beside frames that are not among the videos, as they are where those frames turn out to be photographs. */
-    void warnOfUnused(List<Found> videos) {
-        Set<String> used = videos.stream().map(Found::uri).collect(Collectors.toSet());
+    void warnOfUnused(List<Candidate> videos) {
+        Set<String> used = videos.stream().map(Candidate::uri).collect(Collectors.toSet());
         besideFrames.forEach((folder, names) -> warnOfRest(
                 folder,
                 names.stream()
@@ -164,7 +164,7 @@ final class FolderScan {
         }
         int before = videos();
         if (listed.images() == FolderImages.FRAMES) {
-            found.add(Found.at(folder, nameOf(folder), input));
+            found.add(Candidate.at(folder, nameOf(folder), input));
             if (!listing.others().isEmpty()) {
                 besideFrames.put(folder, listing.others());
             }
@@ -206,16 +206,17 @@ final class FolderScan {
         StackSets sets = new StackSets(files);
         for (String name : others.videos()) {
             if (sets.isNew(folder.resolve(name))) {
-                later.add(Found.at(folder.resolve(name), Location.stem(name), input));
+                later.add(Candidate.at(folder.resolve(name), Location.stem(name), input));
             }
             searched.finished(0);
         }
         if (videos() == before
                 && listing.pictures().isEmpty()
                 && others.pictures().size() > others.animations().size()) {
-            later.add(Found.at(folder, nameOf(folder), input));
+            later.add(Candidate.at(folder, nameOf(folder), input));
         } else {
-            others.animations().forEach(name -> later.add(Found.at(folder.resolve(name), Location.stem(name), input)));
+            others.animations()
+                    .forEach(name -> later.add(Candidate.at(folder.resolve(name), Location.stem(name), input)));
             rest.addAll(others.pictures());
         }
         rest.removeIf(name -> sets.has(folder.resolve(name)));
@@ -233,7 +234,7 @@ final class FolderScan {
             String name = members.get(i);
             Location member = folder.resolve(name);
             if (videoFiles.contains(name)) {
-                found.add(Found.at(member, Location.stem(name), input));
+                found.add(Candidate.at(member, Location.stem(name), input));
                 continue;
             }
             if (!ahead.containsKey(name)) {
@@ -257,13 +258,13 @@ final class FolderScan {
     private void visitImages(Location folder, Listed listed) {
         if (listed.images() == FolderImages.FRAMES_AND_VIDEOS) {
             LOG.warn("{}: holds numbered images beside videos; the images are labelled as one more video", folder);
-            found.add(Found.at(folder, nameOf(folder), input));
+            found.add(Candidate.at(folder, nameOf(folder), input));
             return;
         }
         List<String> rest = new ArrayList<>();
         for (String name : listed.listing().pictures()) {
             if (listed.images() == FolderImages.ANIMATIONS && InputKind.isAnimatedPng(files, folder.resolve(name))) {
-                later.add(Found.at(folder.resolve(name), Location.stem(name), input));
+                later.add(Candidate.at(folder.resolve(name), Location.stem(name), input));
             } else {
                 rest.add(name);
             }

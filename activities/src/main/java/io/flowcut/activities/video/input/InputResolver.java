@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.Redaction;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.image.TiffStack;
-import io.flowcut.activities.video.input.VideoIds.Found;
+import io.flowcut.activities.video.input.VideoIds.Candidate;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -77,10 +77,10 @@ public final class InputResolver {
         Choices choices = new Choices(storage, footage);
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
         ListedIds ids = new ListedIds();
-        List<Found> found = find(inputs, choices, ids, known, progress);
+        List<Candidate> found = find(inputs, choices, ids, known, progress);
         List<VideoSource> videos = new ArrayList<>();
         for (String id : new VideoIds(found, known).assign()) {
-            Found video = found.get(videos.size());
+            Candidate video = found.get(videos.size());
             known.put(id, video.uri());
             video.prompts().ifPresent(path -> prompts.put(id, path));
             VideoSource source = new VideoSource(
@@ -129,15 +129,15 @@ public final class InputResolver {
         return prompts;
     }
 
-    private List<Found> find(
+    private List<Candidate> find(
             List<String> inputs, Choices choices, ListedIds ids, KnownVideos known, StepProgress progress) {
         StackSets sets = new StackSets(storage.files());
         StepProgress counted = progress.counting("videos found", 0);
-        List<Found> found = new ArrayList<>();
+        List<Candidate> found = new ArrayList<>();
         List<FlowCutException> unusable = new ArrayList<>();
         Map<FlowCutException, Location> images = new LinkedHashMap<>();
         for (String input : inputs) {
-            Consumer<Found> sink = video -> {
+            Consumer<Candidate> sink = video -> {
                 found.add(video);
                 limit.check(input, found.size());
                 counted.finished(found.size());
@@ -150,7 +150,8 @@ public final class InputResolver {
                             shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
             if (entry.folder()) {
                 FolderScan scan = new FolderScan(storage.files(), place, limit, progress);
-                List<Found> below = photographs ? withPhotographs(scan.scan(), place, known, progress) : scan.scan();
+                List<Candidate> below =
+                        photographs ? withPhotographs(scan.scan(), place, known, progress) : scan.scan();
                 scan.warnOfUnused(below);
                 below.forEach(sink);
                 continue;
@@ -178,7 +179,7 @@ public final class InputResolver {
                         .flatMap(video -> Stream.of(video.uri().replaceFirst("/$", ""), Location.stem(video.uri())))
                         .collect(Collectors.toSet());
         images.values().removeIf(image -> ofVideos.contains(Location.stem(image.uri())));
-        images.values().forEach(image -> found.add(Found.at(image, Location.stem(image.name()), image)));
+        images.values().forEach(image -> found.add(Candidate.at(image, Location.stem(image.name()), image)));
         unusable.removeIf(images::containsKey);
         if (found.isEmpty() && !unusable.isEmpty()) {
             throw unusable.get(0);
@@ -190,8 +191,9 @@ public final class InputResolver {
     }
 
     /** A folder that the output has as a video stays one, since its corrections belong to that. */
-    private List<Found> withPhotographs(List<Found> videos, Location input, KnownVideos known, StepProgress progress) {
-        Map<Found, List<Location>> imagesOf = new ConcurrentHashMap<>();
+    private List<Candidate> withPhotographs(
+            List<Candidate> videos, Location input, KnownVideos known, StepProgress progress) {
+        Map<Candidate, List<Location>> imagesOf = new ConcurrentHashMap<>();
         StepProgress compared = progress.tally("folders checked for photographs");
         Parallel.forEach(input, videos, video -> {
             Location place = Location.of(video.uri());
@@ -202,8 +204,8 @@ public final class InputResolver {
                 compared.finished(0);
             }
         });
-        List<Found> all = new ArrayList<>();
-        for (Found video : videos) {
+        List<Candidate> all = new ArrayList<>();
+        for (Candidate video : videos) {
             List<Location> images = imagesOf.getOrDefault(video, List.of());
             if (images.isEmpty()) {
                 all.add(video);
@@ -212,16 +214,16 @@ public final class InputResolver {
                         "{}: its {} images show different scenes or are not numbered, so each is labelled by itself; if they are frames, name the folder in a list",
                         Location.of(video.uri()),
                         images.size());
-                images.forEach(image -> all.add(Found.at(image, Location.stem(image.name()), input)));
+                images.forEach(image -> all.add(Candidate.at(image, Location.stem(image.name()), input)));
             }
         }
         return all;
     }
 
-    private void resolveFile(String shown, FileSystem.Entry entry, ManifestReader list, Consumer<Found> sink) {
+    private void resolveFile(String shown, FileSystem.Entry entry, ManifestReader list, Consumer<Candidate> sink) {
         Location place = entry.location();
         switch (ManifestReader.isPlainList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
-            case VIDEO, ANIMATION -> sink.accept(Found.at(place, Location.stem(place.name()), place));
+            case VIDEO, ANIMATION -> sink.accept(Candidate.at(place, Location.stem(place.name()), place));
             case MANIFEST -> list.read(faults);
             case PICTURE -> {
                 int channels = Tiff.ask(storage.files(), entry, tiff -> Optional.of(TiffStack.channelsOfImage(tiff)))

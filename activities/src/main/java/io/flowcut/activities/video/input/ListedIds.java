@@ -2,7 +2,7 @@ package io.flowcut.activities.video.input;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.flowcut.activities.video.input.VideoIds.Found;
+import io.flowcut.activities.video.input.VideoIds.Candidate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ final class ListedIds {
     private static final Logger LOG = LoggerFactory.getLogger(ListedIds.class);
     private static final int NAMED = 3;
 
-    private final Set<Found> seen = new HashSet<>();
+    private final Set<Candidate> seen = new HashSet<>();
     private final Set<String> taken = new HashSet<>();
     private final Multiset<String> repeats = HashMultiset.create();
     private final List<String> changed = new ArrayList<>();
@@ -26,7 +26,7 @@ final class ListedIds {
     private int duplicates;
 
     /** Empty where an earlier row says the same, as in a table with a row for each caption. */
-    Optional<Found> admit(Found video) {
+    Optional<Candidate> admit(Candidate video) {
         if (video.chosen()) {
             allGiven.add(video.name());
             if (!seen.add(video)) {
@@ -42,7 +42,7 @@ final class ListedIds {
     }
 
     /** Called when all rows are admitted, so that a changed id never takes that of a later row. */
-    Found withOwnId(Found video) {
+    Candidate withOwnId(Candidate video) {
         if (!video.chosen()) {
             return video;
         }
@@ -57,7 +57,7 @@ final class ListedIds {
             return video;
         }
         changed.add(ListPaths.quoted(given) + " is " + id);
-        return new Found(
+        return new Candidate(
                 id, video.uri(), video.depth(), video.chosen(), video.frameList(), video.choice(), video.prompts());
     }
 

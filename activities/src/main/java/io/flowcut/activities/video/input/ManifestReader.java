@@ -7,7 +7,7 @@ import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.TextFile;
-import io.flowcut.activities.video.input.VideoIds.Found;
+import io.flowcut.activities.video.input.VideoIds.Candidate;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.ErrorType;
@@ -60,7 +60,7 @@ final class ManifestReader {
     private final ListedIds ids;
     private final Location list;
     private final ListPaths paths;
-    private final Consumer<Found> sink;
+    private final Consumer<Candidate> sink;
     private final List<ListRow> sample = new ArrayList<>();
     private final Map<String, FlowCutException> faults = new LinkedHashMap<>();
     private @Nullable ListColumns columns;
@@ -68,7 +68,7 @@ final class ManifestReader {
     private int videos;
 
     /** @param sink is given the videos as the rows are read; a list of frames goes to the store first */
-    ManifestReader(Storage storage, Choices choices, ListedIds ids, Location list, Consumer<Found> sink) {
+    ManifestReader(Storage storage, Choices choices, ListedIds ids, Location list, Consumer<Candidate> sink) {
         this.storage = storage;
         this.choices = choices;
         this.ids = ids;
@@ -160,7 +160,7 @@ final class ManifestReader {
     }
 
     private void take(ListRow row, ListColumns chosen) {
-        Found video;
+        Candidate video;
         try {
             video = video(row, chosen);
         } catch (FlowCutException e) {
@@ -177,7 +177,7 @@ final class ManifestReader {
         faults.put(where, fault);
     }
 
-    private Found video(ListRow row, ListColumns chosen) {
+    private Candidate video(ListRow row, ListColumns chosen) {
         String path = chosen.path(row);
         String where = row.where();
         String uri = paths.uri(where, path);
@@ -193,10 +193,10 @@ final class ManifestReader {
         String name = id.orElseGet(() -> place.path().filter(Files::isDirectory).isPresent()
                 ? FolderScan.nameOf(place)
                 : Location.stem(place.name()));
-        return new Found(
+        return new Candidate(
                 name,
                 uri,
-                Found.at(place, name, list.parent()).depth(),
+                Candidate.at(place, name, list.parent()).depth(),
                 id.isPresent(),
                 // Other programs put the number of frames under this heading.
                 row.json(ListRow.FRAMES).filter(JsonNode::isArray).map(names -> frames(where, names, place)),

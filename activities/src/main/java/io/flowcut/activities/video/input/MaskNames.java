@@ -1,6 +1,7 @@
 package io.flowcut.activities.video.input;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.image.ImageNames;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class MaskNames {
     /** What a frame has in its name where its mask has a word for that. */
     private static final List<String> FRAME_WORDS = List.of("img", "image", "frame", "raw", "t");
 
-    private static final Pattern IMAGE = Pattern.compile("(?is).+\\.(jpe?g|png|bmp|webp|tiff?|btf|tf[28])");
+    private static final Pattern IMAGE = Pattern.compile("(?is).+\\.(" + ImageNames.ENDINGS + "|btf|tf[28])");
 
     private MaskNames() {}
 

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.video.StillImage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -37,11 +38,7 @@ public record Photographs(Storage storage) {
 
     /** Whether a file is one image, and neither an animation nor a stack. */
     public static boolean isImage(FileSystem files, Location file) {
-        return isNamedLikeOne(file) && files.isFile(file) && InputKind.of(files, file) == InputKind.PICTURE;
-    }
-
-    public static boolean isNamedLikeOne(Location file) {
-        return file.name().matches("(?is).+\\.(jpe?g|png|bmp|webp|tiff?)");
+        return ImageNames.isImage(file.name()) && files.isFile(file) && InputKind.of(files, file) == InputKind.PICTURE;
     }
 
     /** The images of a folder if they are photographs, and otherwise none. */

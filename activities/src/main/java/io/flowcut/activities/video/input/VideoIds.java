@@ -42,7 +42,7 @@ public final class VideoIds {
      * @param choice empty where it has no settings of its own
      * @param prompts the URI of labels of its own
      */
-    record Found(
+    record Candidate(
             String name,
             String uri,
             int depth,
@@ -51,13 +51,13 @@ public final class VideoIds {
             Optional<VideoSource.Choice> choice,
             Optional<String> prompts) {
         /** @param input the folder that it was found in or below, or the video itself */
-        static Found at(Location video, String name, Location input) {
+        static Candidate at(Location video, String name, Location input) {
             List<String> names = video.names();
             List<String> above = input.names();
             boolean below = names.size() > above.size()
                     && names.subList(0, above.size()).equals(above);
             int depth = below ? names.size() - above.size() : 1;
-            return new Found(
+            return new Candidate(
                     name,
                     video.uri(),
                     depth,
@@ -68,13 +68,13 @@ public final class VideoIds {
         }
     }
 
-    private final List<Found> videos;
+    private final List<Candidate> videos;
     private final KnownVideos known;
     private final @Nullable String[] ids;
     private final Set<String> taken = new HashSet<>();
 
     /** No two ids that the user chose may be equal. */
-    VideoIds(List<Found> videos, KnownVideos known) {
+    VideoIds(List<Candidate> videos, KnownVideos known) {
         this.videos = videos;
         this.known = known;
         ids = new String[videos.size()];
@@ -84,13 +84,13 @@ public final class VideoIds {
     List<String> assign() {
         give(video -> Optional.of(video.name()).filter(name -> video.chosen()));
         give(video -> known.id(video.uri()));
-        Predicate<Found> ownsName = alone(video -> safe(video.name()));
-        Predicate<Found> ownsFileName = alone(video -> video.uri().replaceFirst(".*/(?=.)", ""));
+        Predicate<Candidate> ownsName = alone(video -> safe(video.name()));
+        Predicate<Candidate> ownsFileName = alone(video -> video.uri().replaceFirst(".*/(?=.)", ""));
         ListMultimap<List<String>, String> absent = known.absent(taken);
         // Cameras reuse file names: one alone tells a moved video only from others that give the same id, such as
         // clip.mov and clip.mp4.
         give(video -> movedTo(absent, video, ownsFileName.test(video) && !ownsName.test(video) ? 1 : 2));
-        Function<Found, Optional<String>> ownName =
+        Function<Candidate, Optional<String>> ownName =
                 video -> Optional.of(safe(video.name())).filter(name -> ownsName.test(video));
         // What lies directly in an input is known by its name alone, and takes the place of an absent video of that
         // name.
@@ -120,7 +120,7 @@ public final class VideoIds {
      *
      * @param least how many names at the end must agree; all that lie below the input must, too
      */
-    private static Optional<String> movedTo(ListMultimap<List<String>, String> absent, Found video, int least) {
+    private static Optional<String> movedTo(ListMultimap<List<String>, String> absent, Candidate video, int least) {
         List<String> names = KnownVideos.names(video.uri());
         for (int first = 0; first <= names.size() - Math.max(video.depth(), least); first++) {
             List<String> alike = absent.get(names.subList(first, names.size()));
@@ -132,7 +132,7 @@ public final class VideoIds {
     }
 
     /** Tells the videos that share something with no other one. */
-    private Predicate<Found> alone(Function<Found, String> trait) {
+    private Predicate<Candidate> alone(Function<Candidate, String> trait) {
         Map<String, String> owners = new HashMap<>();
         videos.forEach(
                 video -> owners.merge(trait.apply(video), video.uri(), (one, other) -> one.equals(other) ? one : ""));
@@ -140,11 +140,11 @@ public final class VideoIds {
     }
 
     /** Gives each video that has no id yet the one that it wants, unless that is taken or another video wants it too. */
-    private void give(Function<Found, Optional<String>> wanted) {
+    private void give(Function<Candidate, Optional<String>> wanted) {
         Map<String, Integer> first = new HashMap<>();
         Set<String> contested = new HashSet<>();
         for (int i = 0; i < ids.length; i++) {
-            Found video = videos.get(i);
+            Candidate video = videos.get(i);
             Optional<String> id = ids[i] == null ? wanted.apply(video) : Optional.empty();
             id = id.filter(one -> !taken.contains(one)
                     && ((video.chosen() && one.equals(video.name())) || known.mayTake(one, video.uri())));
@@ -160,7 +160,7 @@ public final class VideoIds {
         });
     }
 
-    private String numbered(Found video) {
+    private String numbered(Candidate video) {
         int number = 2;
         while (!known.mayTake(safe(video.name()) + "-" + number, video.uri())
                 || !taken.add(safe(video.name()) + "-" + number)) {
@@ -169,20 +169,20 @@ public final class VideoIds {
         return safe(video.name()) + "-" + number;
     }
 
-    private static List<String> below(Found video) {
+    private static List<String> below(Candidate video) {
         List<String> names = KnownVideos.names(video.uri());
         return names.subList(Math.max(0, names.size() - video.depth()), names.size());
     }
 
     /** The folders between the input and the video, then its name. Where there are none, the folder that it lies in. */
-    private static String path(Found video) {
+    private static String path(Candidate video) {
         List<String> names = KnownVideos.names(video.uri());
         int own = FolderScan.named(names);
         int first = Math.min(names.size() - video.depth(), own - 1);
         return safe(String.join("_", names.subList(Math.max(0, first), Math.max(0, own))) + "_" + video.name());
     }
 
-    private static boolean isAtTheTop(Found video) {
+    private static boolean isAtTheTop(Candidate video) {
         List<String> names = KnownVideos.names(video.uri());
         return FolderScan.named(names) <= names.size() - video.depth();
     }

@@ -28,7 +28,7 @@ final class Survey {
     /** The frames of a section: seven minutes of video, which take a minute or two. */
     static final int SECTION = 10_000;
 
-    private final List<SurveySection.Found> finished = new ArrayList<>();
+    private final List<SurveySection.Findings> finished = new ArrayList<>();
     private SurveySection section = new SurveySection(0);
 
     /** Of the finished sections together, since a bar has to last through the whole video. */
@@ -36,7 +36,7 @@ final class Survey {
 
     private int frames;
 
-    record Section(SurveySection.Found found, Bars.Counts bars) {}
+    record Section(SurveySection.Findings found, Bars.Counts bars) {}
 
     /** Takes the next frame, which is stored in this orientation. */
     void add(SmallImage image, Orientation orientation) {
@@ -70,7 +70,7 @@ final class Survey {
     }
 
     /** A set of frames of each section, as one of the whole video. */
-    private BitSet joined(Function<SurveySection.Found, long[]> set) {
+    private BitSet joined(Function<SurveySection.Findings, long[]> set) {
         BitSet all = new BitSet();
         for (int i = 0; i < finished.size(); i++) {
             int first = i * SECTION;
@@ -84,14 +84,14 @@ final class Survey {
      *
      * @param seconds the time of a frame of the whole video
      */
-    int[] keyFrames(Found found, IntToDoubleFunction seconds) {
+    int[] keyFrames(Result found, IntToDoubleFunction seconds) {
         View view = new View(found.places(), found.layout());
         BitSet jumps = new BitSet();
-        joined(SurveySection.Found::jumps).stream()
+        joined(SurveySection.Findings::jumps).stream()
                 .map(view.labelled()::frame)
                 .map(view::at)
                 .forEach(jumps::set);
-        BitSet lit = joined(SurveySection.Found::flashes);
+        BitSet lit = joined(SurveySection.Findings::flashes);
         // Nothing can be seen to move in a flash, so its masks are interpolated too.
         int last = view.frames() - 1;
         return IntStream.of(KeyFrames.choose(
@@ -117,20 +117,20 @@ final class Survey {
      * @param stride the mean number of these in a span of slow motion
      * @param idle the number of frames that were skipped in pauses
      */
-    record Found(int[] places, View.Layout layout, int distinct, double stride, int idle) {}
+    record Result(int[] places, View.Layout layout, int distinct, double stride, int idle) {}
 
     /**
      * @param seen has the frames that were taken
      * @param rate of these, a second
      */
-    Found finish(View.Layout seen, double rate, FootageConfig settings) {
+    Result finish(View.Layout seen, double rate, FootageConfig settings) {
         endSection();
         LabelledFrames labelled = seen.labelled();
-        int[] distinct = joined(SurveySection.Found::distinct).stream().toArray();
+        int[] distinct = joined(SurveySection.Findings::distinct).stream().toArray();
         int[] spans = settings.autoStride()
-                ? Pace.spans(joined(SurveySection.Found::steps), distinct, rate)
+                ? Pace.spans(joined(SurveySection.Findings::steps), distinct, rate)
                 : IntStream.rangeClosed(0, distinct.length).toArray();
-        BitSet idle = settings.skipIdle() ? joined(SurveySection.Found::idle) : new BitSet();
+        BitSet idle = settings.skipIdle() ? joined(SurveySection.Findings::idle) : new BitSet();
         IntStream.Builder starts = IntStream.builder();
         IntStream.Builder places = IntStream.builder();
         int skipped = 0;
@@ -156,6 +156,6 @@ final class Survey {
         }
         View.Layout layout = seen.with(starts.build().toArray(), fixed);
         double stride = (double) distinct.length / (spans.length - 1);
-        return new Found(places.build().toArray(), layout, distinct.length, stride, skipped);
+        return new Result(places.build().toArray(), layout, distinct.length, stride, skipped);
     }
 }

@@ -47,14 +47,14 @@ final class SurveySection {
      * @param steps the frames with which a step of {@link Pace} begins
      * @param jumps the frames that {@link KeyFrames} finds to differ suddenly from the one before
      */
-    record Found(
+    record Findings(
             int frames,
             long[] distinct,
             long[] idle,
             long[] steps,
             long[] jumps,
             long[] flashes,
-            Overlays.Found overlays) {}
+            Overlays.Detected overlays) {}
 
     SurveySection(int firstFrame) {
         this.firstFrame = firstFrame;
@@ -114,7 +114,7 @@ final class SurveySection {
         awaitMotion();
         BitSet distinct = new BitSet();
         Arrays.stream(repeats.finish()).forEach(distinct::set);
-        Found found = new Found(
+        Findings found = new Findings(
                 frames,
                 distinct.toLongArray(),
                 pauses.finish().toLongArray(),

@@ -52,7 +52,7 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
             survey = survey(video, layout);
         }
         double rate = Selection.rate(labelled, whole.index().seconds());
-        Survey.Found found = survey.finish(layout, rate, source.settings());
+        Survey.Result found = survey.finish(layout, rate, source.settings());
         int[] keys = source.settings().autoStride()
                 ? survey.keyFrames(found, whole.index().seconds())
                 : IntStream.range(0, found.places().length).toArray();
@@ -92,7 +92,7 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
     }
 
     private VideoInfo describe(
-            VideoInfo video, VideoProber.Result whole, Survey.Found found, int[] keys, boolean bars) {
+            VideoInfo video, VideoProber.Result whole, Survey.Result found, int[] keys, boolean bars) {
         View.Layout layout =
                 video.source().settings().mirrored() ? found.layout().inMirror() : found.layout();
         int[] places = found.places();

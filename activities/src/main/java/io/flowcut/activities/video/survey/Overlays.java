@@ -57,7 +57,7 @@ public final class Overlays {
     }
 
     /** Overlays in frames of a size, which may be a reduced one. */
-    public record Found(int width, int height, List<Overlay> overlays) {
+    public record Detected(int width, int height, List<Overlay> overlays) {
         /** @param area where the frames lie in the video */
         public List<Overlay> in(Box area) {
             return overlays.stream()
@@ -124,7 +124,7 @@ public final class Overlays {
      *
      * @param frames the number after that of the last frame
      */
-    public Found finish(int frames) {
+    public Detected finish(int frames) {
         if (window.size() >= SHORTEST) {
             endWindow();
         } else if (!window.isEmpty() && starts.size() > 1) {
@@ -136,6 +136,6 @@ public final class Overlays {
                         starts.get(Math.max(0, one.firstWindow - 1)),
                         one.lastWindow + 2 < starts.size() ? starts.get(one.lastWindow + 2) : frames))
                 .toList();
-        return new Found(width, height, overlays);
+        return new Detected(width, height, overlays);
     }
 }

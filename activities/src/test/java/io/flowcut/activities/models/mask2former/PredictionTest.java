@@ -223,7 +223,7 @@ class PredictionTest {
         try (ModelRuntime runtime = runtime()) {
             TrainedModels models = byHeight(runtime, storage, loaded);
             publish(storage, config.model(), 16);
-            TrainedModels.Found found = models.find(config.model());
+            TrainedModels.Resolved found = models.find(config.model());
             publish(storage, config.model(), 32);
 
             assertThatThrownBy(found::open)

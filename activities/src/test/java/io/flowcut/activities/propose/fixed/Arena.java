@@ -90,7 +90,7 @@ record Arena(int frames, Floor floor, IntFunction<List<Animal>> animals, Map<Int
     }
 
     Verdict verdict() {
-        return Glance.isWorthASample(shot(), SIZE, this::read)
+        return CameraStillness.isWorthASample(shot(), SIZE, this::read)
                 ? Scene.of(shot(), SIZE, this::read).verdict()
                 : Verdict.NOTHING;
     }

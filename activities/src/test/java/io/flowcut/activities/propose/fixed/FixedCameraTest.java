@@ -19,7 +19,7 @@ class FixedCameraTest {
         Arena arena =
                 new Arena(60, (t, x, y) -> 3 * Floor.BEDDING.grey(t, x + 2 * t, y) - 320, FixedCameraTest::walker);
         List<Integer> read = new ArrayList<>();
-        boolean worth = Glance.isWorthASample(arena.shot(), Arena.SIZE, t -> {
+        boolean worth = CameraStillness.isWorthASample(arena.shot(), Arena.SIZE, t -> {
             read.add(t);
             return arena.read(t);
         });

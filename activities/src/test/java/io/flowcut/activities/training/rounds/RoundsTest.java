@@ -253,8 +253,8 @@ class RoundsTest {
         Files.writeString(other.resolve("model.json"), "{}");
         Files.writeString(other.resolve("model.safetensors"), "other weights");
         TrainedModels models = new TrainedModels(runtime, architectures, Runtimes.OBJECTNESS, storage.files());
-        TrainedModels.Found challenger = models.find(folder.resolve("model").toString());
-        TrainedModels.Found champion = models.find(other.toString());
+        TrainedModels.Resolved challenger = models.find(folder.resolve("model").toString());
+        TrainedModels.Resolved champion = models.find(other.toString());
         Contest open = Contest.against("4", 1, other.toString());
         TrainingVideos ofChampion = learnedFrom(dataset, "video2");
 
@@ -270,7 +270,7 @@ class RoundsTest {
                 .contains("the same model");
 
         InstanceModel.Summary named = new InstanceModel.Summary("other", true, List.of("cat"), true, false);
-        assertThat(ofAChild.compare(challenger, new TrainedModels.Found(named, champion.leases()), ofChampion, open)
+        assertThat(ofAChild.compare(challenger, new TrainedModels.Resolved(named, champion.leases()), ofChampion, open)
                         .obstacle())
                 .endsWith("lacks classes of the champion: cat");
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.video.input.VideoIds.Found;
+import io.flowcut.activities.video.input.VideoIds.Candidate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class VideoIdsTest {
     /** The ids of videos below a folder, in an output folder that remembers those of earlier calls. */
     private List<String> label(String input, String... paths) {
         KnownVideos known = KnownVideos.read(files, Location.of(output)).orElseGet(KnownVideos::new);
-        List<Found> videos = found(input, paths);
+        List<Candidate> videos = found(input, paths);
         List<String> ids = new VideoIds(videos, known).assign();
         for (int i = 0; i < ids.size(); i++) {
             known.put(ids.get(i), videos.get(i).uri());
@@ -40,11 +40,11 @@ class VideoIdsTest {
         return new VideoIds(found(input, paths), new KnownVideos()).assign();
     }
 
-    private static List<Found> found(String input, String... paths) {
+    private static List<Candidate> found(String input, String... paths) {
         Location folder = Location.of(input);
         return Stream.of(paths)
                 .map(folder::resolve)
-                .map(video -> Found.at(video, Location.stem(FolderScan.nameOf(video)), folder))
+                .map(video -> Candidate.at(video, Location.stem(FolderScan.nameOf(video)), folder))
                 .toList();
     }
 
@@ -98,8 +98,9 @@ class VideoIdsTest {
 
     @Test
     void anIdThatTheUserChoseWinsAndAVideoNamedTwiceHasTwo() {
-        List<Found> videos = new ArrayList<>(found("/v", "a.mp4", "b.mp4", "b.mp4"));
-        videos.add(new Found("a", "file:///other.mp4", 1, true, Optional.empty(), Optional.empty(), Optional.empty()));
+        List<Candidate> videos = new ArrayList<>(found("/v", "a.mp4", "b.mp4", "b.mp4"));
+        videos.add(
+                new Candidate("a", "file:///other.mp4", 1, true, Optional.empty(), Optional.empty(), Optional.empty()));
         assertThat(new VideoIds(videos, new KnownVideos()).assign()).containsExactly("v_a", "b", "b-2", "a");
     }
 

@@ -8,7 +8,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** Tells from a few small frames whether a camera plainly moves, which spares most videos a sample. */
-final class Glance {
+final class CameraStillness {
     /** Fewer frames do not tell the background from the objects. */
     private static final int FEWEST_FRAMES = 8;
 
@@ -22,7 +22,7 @@ final class Glance {
     /** The moments at which a long shot is looked at. */
     private static final int MOMENTS = 24;
 
-    private Glance() {}
+    private CameraStillness() {}
 
     /** It does not look at the first frames, in which a hand may still place the animals. */
     static boolean isWorthASample(FrameRange shot, FrameSize frame, IntFunction<RgbImage> read) {

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  * Tells which inputs are videos of an earlier output, and which only have the name of one, as the recordings of one camera on two days do. An
  * input is read only if it has such a name and lies elsewhere.
  */
-final class Namesakes {
+final class NameCollisions {
     private final Map<String, String> digests = new HashMap<>();
     private final List<VideoSource> inputs = new ArrayList<>();
 
-    Namesakes(Storage storage, List<VideoSource> all, List<SourceVideo> earlier) {
+    NameCollisions(Storage storage, List<VideoSource> all, List<SourceVideo> earlier) {
         Map<String, String> byUri = new HashMap<>();
         SetMultimap<String, String> byName = HashMultimap.create();
         for (SourceVideo video : earlier) {

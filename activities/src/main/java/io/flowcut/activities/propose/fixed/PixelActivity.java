@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Measures whether the pixels of an object change, as those of a resting animal or a cell do, and those of a stone do not. Not thread-safe. */
-final class Stirring {
+final class PixelActivity {
     /** Frames are compared that lie so far apart. */
     private static final int LAG = 3;
 
@@ -52,7 +52,7 @@ final class Stirring {
         }
     }
 
-    Stirring(Levels levels) {
+    PixelActivity(Levels levels) {
         this.levels = levels;
     }
 
