@@ -12,6 +12,7 @@ import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The shapes between two masks, by interpolating their boxes and their signed distances (Raya and Udupa 1990, shape-based interpolation). That
@@ -36,10 +37,26 @@ final class MaskBlend {
     private final int height;
 
     MaskBlend(Rle from, Rle to) {
-        this.from = new Shape(BoxedMask.of(from));
-        this.to = new Shape(BoxedMask.of(to));
-        width = from.width();
-        height = from.height();
+        this(new Shape(from), new Shape(to));
+    }
+
+    private MaskBlend(Shape from, Shape to) {
+        this.from = from;
+        this.to = to;
+        width = from.whole.width();
+        height = from.whole.height();
+    }
+
+    /** The next blend of a track, which takes over the distances that both need. */
+    MaskBlend then(Rle nextFrom, Rle nextTo) {
+        return new MaskBlend(shapeOf(nextFrom), shapeOf(nextTo));
+    }
+
+    private Shape shapeOf(Rle mask) {
+        return Stream.of(to, from)
+                .filter(known -> known.whole.equals(mask))
+                .findFirst()
+                .orElseGet(() -> new Shape(mask));
     }
 
     /** Where the flow leads the first mask, or back from the second one, as {@link FlowPath#of} has it. */
@@ -110,13 +127,15 @@ final class MaskBlend {
 
     /** The distance of each pixel around a mask from its border: positive inside, and negative outside. */
     private static final class Shape {
+        private final Rle whole;
         private final BoxedMask mask;
         private final Box padded;
         private final float[] distances;
         private final BilinearSampler sampler;
 
-        Shape(BoxedMask mask) {
-            this.mask = mask;
+        Shape(Rle whole) {
+            this.whole = whole;
+            mask = BoxedMask.of(whole);
             // The edge of the plane counts as a border, so it is kept away.
             padded = mask.box().grown(0.25);
             int width = padded.width();

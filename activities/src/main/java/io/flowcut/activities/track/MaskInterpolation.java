@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the tracks of key frames their masks in all frames of a shot.
@@ -45,7 +46,25 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
     private static final double LEAST_VISIBLE = 0.3;
 
     /** A track, and the masks that it has got so far. */
-    private record Filling(Track track, MaskSpill.Builder masks) {}
+    private static final class Filling {
+        private final Track track;
+        private final MaskSpill.Builder masks;
+        private @Nullable MaskBlend latest;
+
+        Filling(Track track, MaskSpill.Builder masks) {
+            this.track = track;
+            this.masks = masks;
+        }
+
+        MaskBlend blend(TrackMask before, TrackMask after) {
+            MaskBlend blend = latest == null
+                    ? new MaskBlend(before.mask(), after.mask())
+                    : latest.then(before.mask(), after.mask());
+            // A long video has too many finished tracks to keep the distances of each.
+            latest = after.frame() + 1 < track.span().end() ? blend : null;
+            return blend;
+        }
+    }
 
     /** @param missed whether it was not detected in the key frames nearby */
     private record Claim(Filling owner, Rle mask, double score, boolean missed) {}
@@ -59,7 +78,7 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
                 .map(track -> new Filling(track, spill.builder()))
                 .toList();
         Deque<Filling> coming = all.stream()
-                .sorted(Comparator.comparingInt(one -> one.track().span().first()))
+                .sorted(Comparator.comparingInt(one -> one.track.span().first()))
                 .collect(Collectors.toCollection(ArrayDeque::new));
         List<Filling> active = new ArrayList<>();
         Motion last = motions.get();
@@ -70,16 +89,16 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
                 last = motions.get();
                 motion.add(last);
             }
-            while (!coming.isEmpty() && coming.getFirst().track().span().first() <= next) {
+            while (!coming.isEmpty() && coming.getFirst().track.span().first() <= next) {
                 active.add(coming.removeFirst());
             }
             new Interval(key, motion).fill(active);
-            active.removeIf(one -> one.track().span().end() <= next);
+            active.removeIf(one -> one.track.span().end() <= next);
         }
         List<Track> filled = new ArrayList<>();
         for (Filling one : all) {
-            Track track = one.track();
-            List<TrackMask> masks = one.masks().build();
+            Track track = one.track;
+            List<TrackMask> masks = one.masks.build();
             if (!masks.isEmpty()) {
                 filled.add(new Track(track.id(), track.score(), masks, track.named()));
             }
@@ -133,7 +152,7 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
         }
 
         private void claim(Filling owner) {
-            List<TrackMask> seen = owner.track().masks();
+            List<TrackMask> seen = owner.track.masks();
             int index = TrackMask.before(seen, key + 1);
             TrackMask before = index > 0 ? seen.get(index - 1) : null;
             TrackMask after = index < seen.size() ? seen.get(index) : null;
@@ -176,7 +195,7 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
             if (firstBlended == length) {
                 return;
             }
-            MaskBlend blend = new MaskBlend(before.mask(), after.mask());
+            MaskBlend blend = owner.blend(before, after);
             boolean straight = after.frame() - before.frame() > 1;
 
             double[][] forward = straight ? new double[length + 1][2] : blend.path(motion, true);
@@ -206,7 +225,7 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
         for (Claim claim : claims) {
             Rle visible = taken == null ? claim.mask() : claim.mask().without(taken);
             if (visible.area() > LEAST_VISIBLE * claim.mask().area()) {
-                claim.owner().masks().add(new TrackMask(frame, visible, claim.score()));
+                claim.owner().masks.add(new TrackMask(frame, visible, claim.score()));
                 taken = taken == null ? visible : taken.or(visible);
             }
         }
