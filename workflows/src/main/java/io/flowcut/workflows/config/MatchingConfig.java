@@ -8,8 +8,9 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("matching")
 public record MatchingConfig(
         @Setting(
-                value = "maximum gap in frames between two matched masks; a track that is not seen for longer"
-                        + " ends",
+                value =
+                        "maximum gap between two matched masks; a track that is not seen for longer ends. It counts key frames with a detector,"
+                                + " tiled inference or the default trained model, and otherwise frames",
                 min = 1,
                 max = 64)
         int maxGap,
