@@ -13,6 +13,7 @@ street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
 gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
 The folders subjects, football, robots and nuclei have Videos and gt. docs/benchmarks.md names the clips.
+The folder raft has the weights raft-small.safetensors.
 The folder footage has CLIP.mp4 for the images: screenshots.py names these clips, and README.md their sources.
 
 The parts need requirements.txt, ffmpeg, chromium and chromedriver, and together take hours on two cores. Each prints
@@ -36,9 +37,10 @@ from typing import Any
 
 import benchmark_scores
 from benchmark_copies import COPIES
+from benchmark_flow import FLOWS, compare_flow
 from benchmark_generated import SCENES
 from benchmark_loop import loop, street_loop
-from benchmark_runs import RUNS, SAM, Runs
+from benchmark_runs import CUTS, RUNS, SAM, Runs
 from benchmark_scores import DEFAULT, ORIGINAL, Comparison, Row, Scores
 from benchmark_sets import SETS, evaluate, evaluations, scores
 from measure import FLOWCUT, flowcut, result
@@ -81,6 +83,14 @@ def self_trained(name: str, options: str, apart: bool, runs: Runs) -> Iterator[s
             flowcut("export", loop / "predicted", "--format", "mot", "--out", folder / "mot" / f"{videos.stem}.txt")
     predicted = folder / ("mot" if apart else "Videos/predicted")
     yield line(kind, evaluate(kind, truth, predicted / "masks" if kind == "tracks" else predicted))
+
+
+def paper(runs: Runs) -> Iterator[str]:
+    """The paper's claim: a model is better than the cuts that it has learned from."""
+    truth, folder = runs.data / "davis17", runs.out / "davis17-paper"
+    yield line("cost", flowcut("self-train", truth / "Videos", "--out", folder, *CUTS.split(), "-q")._asdict())
+    for labels in ("labels", "predicted"):
+        yield line(labels, evaluate("tracks", truth, folder / labels / "masks"))
 
 
 def named_rightly(truth: Path, labels: Path) -> str:
@@ -173,6 +183,8 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     },
     **{f"sample-{kind}": partial(script, "sampling", kind) for kind in ("recording", "scenes")},
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
+    **{f"flow-{flow}": partial(compare_flow, flow) for flow in FLOWS},
+    "davis17-paper": paper,
     "paired-speed": paired_speed,
     "loop": loop,
     "street-loop": street_loop,
