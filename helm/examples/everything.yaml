@@ -77,7 +77,7 @@ pools:
     image:
       tag: 0.6.0-cuda
     resources:
-      requests: {cpu: "4", memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
+      requests: {cpu: "10", memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
       limits: {memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
     nodeSelector:
       karpenter.sh/capacity-type: spot

@@ -40,7 +40,7 @@ pools:
     javaOptions: ["-Xmx6g"]
     resources: &gpu
       requests:
-        cpu: "4"
+        cpu: "10"
         memory: 24Gi
         nvidia.com/gpu: 1
       limits:
