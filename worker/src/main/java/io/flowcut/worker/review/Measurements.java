@@ -174,6 +174,14 @@ final class Measurements {
         }
     }
 
+    /** Without the entries of other videos, which its table would report as unused. */
+    private ArenaFile arenasOf(String video) {
+        ArenaFile arenas = read();
+        return new ArenaFile(
+                arenas.all(),
+                arenas.own(video, labels.card(video).info().digest()).stream().toList());
+    }
+
     private List<String> writeTables(Optional<String> video, Path work) {
         Location root = labels.output.root();
         DatasetPart dataset =
@@ -184,7 +192,7 @@ final class Measurements {
                 files,
                 Location.of(work.resolve(POSITIONS)),
                 1,
-                TableOptions.NONE.with(read()),
+                TableOptions.NONE.with(video.map(this::arenasOf).orElseGet(this::read)),
                 reader -> reader.applyAsLong(new DatasetImages(dataset, root, labels.storage)));
         ExportFormat.table.write(export);
         return export.notes();

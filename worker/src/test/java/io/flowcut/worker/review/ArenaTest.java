@@ -141,6 +141,11 @@ class ArenaTest {
                             .get("notes")
                             .toString())
                     .contains("drawn on frames of 640x480 pixels");
+
+            Files.writeString(file, "videos: [{name: another}]");
+            assertThat(review.get("api/measurements?video=" + Reviewed.FIRST).body())
+                    .contains("notes")
+                    .doesNotContain("another");
         }
         Map<String, String> faults = Map.of(
                 "all: {zone: {}}", "unknown key zone; known there: frameRate, lines, regions, scale, size, zones",
