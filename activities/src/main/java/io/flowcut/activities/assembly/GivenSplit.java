@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.base.storage.TextFile;
-import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.video.input.FolderListing;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ final class GivenSplit {
 
     private static List<String> names(String path) {
         String plain =
-                SpelledPath.composed(FrameFiles.isImage(path) ? StringUtils.substringBeforeLast(path, ".") : path);
+                SpelledPath.composed(ImageNames.isImage(path) ? StringUtils.substringBeforeLast(path, ".") : path);
         return Stream.of(plain.split("[/\\\\]"))
                 .filter(name -> !name.matches("\\.{0,2}"))
                 .toList();

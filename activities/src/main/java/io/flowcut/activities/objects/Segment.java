@@ -54,7 +54,7 @@ public record Segment(List<Integer> frames, List<SegmentObject> objects) {
             return category == null ? ClassNames.NONE : category;
         }
 
-        /** Whether it is ground truth, or a person checked it.  */
+        /** Whether it is ground truth, or a person checked it. */
         @JsonIgnore
         public boolean isTrue() {
             return Scores.isChecked(score);

@@ -5,7 +5,6 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.formats.pairing.Pairing;
-import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
@@ -34,10 +33,6 @@ public final class FrameFiles {
     private static final String TIFF = "tiff?";
 
     private FrameFiles() {}
-
-    public static boolean isImage(String name) {
-        return ImageNames.isImage(name);
-    }
 
     /**
      * The PNG or else the TIFF files of a folder by their names without ending, in natural order. Where masks lie beside their frames, it is those.

@@ -167,9 +167,7 @@ final class TableExport {
     }
 
     private Arena drawn(LabelledVideo video, DatasetImages images) {
-        return entry(video, images)
-                .map(ArenaFile.OfVideo::arena)
-                .orElse(options.file().all());
+        return options.file().of(entry(video, images));
     }
 
     private Arena arena(LabelledVideo video, DatasetImages images) {

@@ -2,10 +2,10 @@ package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.labels.ImageJRoi.Mark;
 import io.flowcut.activities.formats.labels.ImageJRoi.Place;
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
+import io.flowcut.activities.image.ImageNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,7 +90,7 @@ final class ImageJLabels implements LabelReader {
         return stems.computeIfAbsent(
                 place,
                 any -> folder.in(place).keySet().stream()
-                        .filter(FrameFiles::isImage)
+                        .filter(ImageNames::isImage)
                         .map(Location::stem)
                         .collect(Collectors.toSet()));
     }

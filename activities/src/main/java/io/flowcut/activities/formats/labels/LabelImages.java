@@ -2,7 +2,7 @@ package io.flowcut.activities.formats.labels;
 
 import com.google.common.collect.Multimaps;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.image.ImageNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ final class LabelImages {
                     .map(image -> Location.stem(image.location().name()))
                     .collect(Collectors.toSet());
             new TreeMap<>(files.in(folder)).forEach((name, file) -> {
-                if (FrameFiles.isImage(name)
+                if (ImageNames.isImage(name)
                         && !name.startsWith(".")
                         && !stems.contains(Location.stem(name))
                         && !files.masksIn(folder).containsKey(name)) {
@@ -106,7 +106,7 @@ final class LabelImages {
     private Map<String, LabelFile> images(Location folder) {
         Map<String, LabelFile> images = new HashMap<>();
         files.in(folder).forEach((name, file) -> {
-            if (FrameFiles.isImage(name)) {
+            if (ImageNames.isImage(name)) {
                 images.put(name, file);
                 images.merge(Location.stem(name), file, BinaryOperator.minBy(Comparator.comparing(LabelFile::name)));
             }

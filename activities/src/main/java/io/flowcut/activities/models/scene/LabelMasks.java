@@ -11,7 +11,6 @@ import java.util.TreeMap;
 
 /** Makes masks of the label images that a {@link SceneGraph} gives. */
 final class LabelMasks {
-
     private LabelMasks() {}
 
     /** The masks of a frame by their indices in the batch. A pixel belongs to the label that has most of its bilinear weight, which keeps enlarged outlines smooth. */

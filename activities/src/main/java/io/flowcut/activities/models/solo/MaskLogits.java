@@ -21,7 +21,6 @@ import java.util.function.BiFunction;
  * @param logits (frames, instances, rows, columns)
  */
 record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
-
     /**
      * @param withBoxes whether the graph multiplies objectness by a box's IoU. Thresholds expect the scale of either (as in FCOS, Tian et al. 2019)
      */

@@ -19,7 +19,6 @@ import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.ModelRecipe;
 import io.flowcut.activities.models.trained.WholeFrame;
-import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.output.Split;
@@ -153,7 +152,6 @@ public final class DatasetClips implements ClipSource {
         inference = recipe.sizesInputForObjects() ? sizedForObjects(network, samples) : network;
         AugmentationConfig zoomed = config.augmentation().zoomed((double) inference.width() / network.width());
         augmentation = recipe.pastesByDensity() ? asCrowdedAs(samples, zoomed) : zoomed;
-
         pseudoLabelled = areMostlyUnchecked(samples);
         rotates = recipe.rotates(pseudoLabelled, augmentation);
         seed = config.loop().seed();
@@ -239,11 +237,7 @@ public final class DatasetClips implements ClipSource {
     private static boolean areMostlyUnchecked(List<Example> samples) {
         List<SegmentObject> objects =
                 samples.stream().flatMap(example -> example.objects().stream()).toList();
-        return 2
-                        * objects.stream()
-                                .filter(object -> !Scores.isChecked(object.score()))
-                                .count()
-                > objects.size();
+        return 2 * objects.stream().filter(object -> !object.isTrue()).count() > objects.size();
     }
 
     @Override

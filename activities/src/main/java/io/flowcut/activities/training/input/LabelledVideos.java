@@ -4,7 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.formats.benchmark.FrameFiles;
+import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.label.PartProbes;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.EarlierReading;
@@ -47,7 +47,7 @@ public record LabelledVideos(Storage storage) {
     boolean isImage(DatasetVideo video) {
         Location place = Location.of(video.uri());
         return video.frames() <= 1
-                && FrameFiles.isImage(place.name())
+                && ImageNames.isImage(place.name())
                 && storage.files().isFile(place);
     }
 

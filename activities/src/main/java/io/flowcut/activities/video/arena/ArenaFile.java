@@ -11,6 +11,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.TextFile;
+import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -170,14 +171,18 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        String more = names.size() > NAMED ? " and " + (names.size() - NAMED) + " more" : "";
         return Optional.of("entries of the arena file fit none of these videos, and are not used: "
-                + names.stream().limit(NAMED).collect(Collectors.joining(", ")) + more);
+                + FolderListing.some(names, NAMED));
     }
 
     /** A video's own arena, or else the common one. */
     public Arena of(String name, String digest) {
-        return own(name, digest).map(OfVideo::arena).orElse(all);
+        return of(own(name, digest));
+    }
+
+    /** The same for a video whose {@linkplain #own entry} has been looked up. */
+    public Arena of(Optional<OfVideo> own) {
+        return own.map(OfVideo::arena).orElse(all);
     }
 
     Set<String> digests() {

@@ -85,7 +85,7 @@ public final class ArenaRegions {
                 : VideoContent.among(storage, video.uri(), file.digests()).orElse("");
         Optional<ArenaFile.OfVideo> own = file.own(video.videoId(), digest);
         own.ifPresent(taken::add);
-        return own.map(ArenaFile.OfVideo::arena).orElse(file.all());
+        return file.of(own);
     }
 
     /** The masks of its regions in their order, under the names that messages give them. */
