@@ -1,4 +1,5 @@
-"""Draws three small sets with ground truth, one for each way in which the default finds objects."""
+"""Draws three small sets with ground truth, one for each way in which the default finds objects,
+and one in which only the camera moves."""
 
 import shutil
 from pathlib import Path
@@ -29,6 +30,8 @@ SCENES = {
     "generated-small": Scene(1280, 720, pan=3, columns=4, rows=3, radii=(7, 14)),
     "generated-fixed": Scene(432, 240, pan=0, columns=2, rows=2, radii=(14, 8)),
 }
+PARALLAX = "generated-parallax"
+GENERATED = (*SCENES, PARALLAX)
 
 
 def texture(random: np.random.RandomState, width: int, height: int, colour: tuple[int, ...]) -> NDArray[np.uint8]:
@@ -66,8 +69,29 @@ def draw(scene: Scene, video: Path, masks: Path) -> None:
     writer.release()
 
 
+def draw_parallax(video: Path) -> None:
+    """A camera slides past a far wall, a floor that comes nearer at the bottom, and a post that stands on it."""
+    width, height, horizon, foot = 432, 240, 100, 215
+    random = np.random.RandomState(0)
+    wall, floor, post = (
+        texture(random, 2 * width, height, colour) for colour in ((170, 150, 140), (110, 150, 125), (60, 80, 110))
+    )
+    rows, columns = np.mgrid[:height, :width].astype(np.float32)
+    # A point's speed is inverse to its depth, which on a floor is inverse to its distance from the horizon.
+    speed = 0.5 + np.maximum(rows - horizon, 0) / 25
+    writer = cv2.VideoWriter(str(video), cv2.VideoWriter.fourcc(*"FFV1"), 24, (width, height))
+    for frame in range(FRAMES):
+        behind = np.where(rows[:, :1, None] < horizon, wall, floor)
+        image = cv2.remap(behind, columns + speed * frame, rows, cv2.INTER_LINEAR)
+        place = columns + speed[foot, 0] * frame
+        on_post = (abs(place - 300) < 22) & (rows < foot)
+        image[on_post] = cv2.remap(post, place, rows, cv2.INTER_LINEAR)[on_post]
+        writer.write(image)
+    writer.release()
+
+
 def write_generated(name: str, to: Path) -> Path:
-    """Writes one of the SCENES as a set of one clip, unless that was done before."""
+    """Writes one of the GENERATED as a set of one clip, unless that was done before."""
     if to.exists():
         return to
     unfinished = to.with_suffix(".part")
@@ -76,5 +100,8 @@ def write_generated(name: str, to: Path) -> Path:
     videos, masks = unfinished / "Videos", unfinished / "Annotations" / name
     videos.mkdir(parents=True)
     masks.mkdir(parents=True)
-    draw(SCENES[name], videos / f"{name}.mkv", masks)
+    if name == PARALLAX:
+        draw_parallax(videos / f"{name}.mkv")
+    else:
+        draw(SCENES[name], videos / f"{name}.mkv", masks)
     return unfinished.rename(to)

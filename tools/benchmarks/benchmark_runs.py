@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from benchmark_copies import COPIES, write_copy
-from benchmark_generated import SCENES, write_generated
+from benchmark_generated import GENERATED, write_generated
 from benchmark_inputs import write_examples, write_prompts
 from benchmark_sets import SETS
 from measure import flowcut
@@ -99,7 +99,7 @@ class Runs:
         """The folder with the videos and the ground truth of a run."""
         run, copy = run_of(name)
         original = self.data / run.clips
-        if run.clips in SCENES:
+        if run.clips in GENERATED:
             original = write_generated(run.clips, self.out / run.clips / "clips")
         return write_copy(original, copy, self.out / f"{run.clips}-{copy}" / "clips") if copy else original
 

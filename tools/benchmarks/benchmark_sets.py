@@ -1,23 +1,26 @@
 """The sets of clips, and the metrics by which each is scored."""
 
+import json
 import statistics
 import tempfile
 from collections import defaultdict
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from benchmark_generated import SCENES
+from benchmark_generated import PARALLAX, SCENES
 from measure import flowcut, result
 
 # In place of a clip's name: the whole set.
 ALL = "all"
 # For sets in which only one object of each clip is annotated, which `flowcut evaluate` does not score.
 BEST_TRACK = "best track"
+# For sets in which nothing moves, and which therefore need no ground truth.
+NO_OBJECTS = "no objects"
 
 
 class Metric(NamedTuple):
     title: str
-    # The arguments of `flowcut evaluate`, or BEST_TRACK.
+    # The arguments of `flowcut evaluate`, BEST_TRACK or NO_OBJECTS.
     evaluation: str
     key: str
 
@@ -28,6 +31,7 @@ UNION = Metric("IoU of the union", "tracks", "unionIou")
 BOX_HOTA = Metric("HOTA of boxes", "mot", "HOTA")
 MASK_HOTA = Metric("HOTA of masks", "mot --masks", "HOTA")
 CENTRE_HOTA = Metric("HOTA of centres", "mot --centres", "HOTA")
+EMPTY_FRAMES = Metric("share of frames without a mask", NO_OBJECTS, "emptyFrames")
 
 SETS = {
     "davis17": (J, TRACK_AP),
@@ -39,6 +43,7 @@ SETS = {
     **dict.fromkeys(("animals", "robots", "nuclei"), (CENTRE_HOTA,)),
     "cells": (MASK_HOTA,),
     **dict.fromkeys(SCENES, (J,)),
+    **dict.fromkeys(("still", PARALLAX), (EMPTY_FRAMES,)),
 }
 
 
@@ -74,7 +79,19 @@ def best_track_iou(truth: list[Box], found: list[Box]) -> float:
     return max(sums.values(), default=0) / len(visible)
 
 
+def empty_frames(predicted: Path) -> dict[str, Any]:
+    labels, clips = json.loads((predicted / "annotations.json").read_text()), {}
+    for video in labels["videos"]:
+        tracks = [track["areas"] for track in labels["annotations"] if track["video_id"] == video["id"]]
+        empty = [not any(areas[frame] for areas in tracks) for frame in range(video["length"])]
+        clips[video["file_names"][0].partition("/")[0]] = {"emptyFrames": statistics.fmean(empty)}
+    mean = statistics.fmean(clip["emptyFrames"] for clip in clips.values())
+    return {"emptyFrames": mean, "tracks": len(labels["annotations"]), "clips": clips}
+
+
 def evaluate(evaluation: str, truth: Path, predicted: Path) -> dict[str, Any]:
+    if evaluation == NO_OBJECTS:
+        return empty_frames(predicted)
     if evaluation != BEST_TRACK:
         return result("evaluate", *evaluation.split(), "--gt", truth, "--pred", predicted)
     with tempfile.TemporaryDirectory() as folder:

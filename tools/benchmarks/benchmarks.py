@@ -12,7 +12,8 @@ DATA has folders davis17, third, scenes, fixed, grey and street, with Videos/CLI
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
 {"judo": ["person", "person"]}. The folder davis has the layout of DAVIS-2016. The folder animals has Videos,
 gt and first/CLIP.txt, and cells has Videos, Annotations and first/CLIP/FRAME.png.
-The folders subjects, football, robots and nuclei have Videos and gt. docs/benchmarks.md names the clips.
+The folders subjects, football, robots and nuclei have Videos and gt, and still has only Videos.
+docs/benchmarks.md names the clips.
 The folder raft has the weights raft-small.safetensors.
 The folder footage has CLIP.mp4 for the images: screenshots.py names these clips, and README.md their sources.
 
@@ -38,7 +39,7 @@ from typing import Any
 import benchmark_scores
 from benchmark_copies import COPIES
 from benchmark_flow import FLOWS, compare_flow
-from benchmark_generated import SCENES
+from benchmark_generated import GENERATED
 from benchmark_loop import loop, street_loop
 from benchmark_runs import CUTS, RUNS, SAM, Runs
 from benchmark_scores import DEFAULT, ORIGINAL, Comparison, Row, Scores
@@ -252,7 +253,7 @@ def arguments() -> argparse.Namespace:
         if name not in (PARTS if given.parts else RUNS):
             parser.error(f"{name}: no such {'part' if given.parts else 'method on this set'}; --help lists them")
         run = RUNS.get(name)
-        if run and run.clips not in SCENES and not (videos := given.data / run.clips / "Videos").is_dir():
+        if run and run.clips not in GENERATED and not (videos := given.data / run.clips / "Videos").is_dir():
             parser.error(f"{videos}: no such folder")
     return given
 

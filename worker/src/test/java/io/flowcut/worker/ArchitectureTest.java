@@ -266,6 +266,7 @@ class ArchitectureTest {
         List<String> order = List.of(
                 "base",
                 "objects",
+                "method",
                 "image",
                 "video",
                 "flow",

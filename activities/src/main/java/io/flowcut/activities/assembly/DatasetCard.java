@@ -5,12 +5,13 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.method.ProposerTraits;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.config.AssemblyConfig;
-import io.flowcut.workflows.config.Provenance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -191,19 +192,13 @@ record DatasetCard(
         }
         return given + (mixed ? "The other labels" : "The labels") + " are the output of an algorithm"
                 + (reviews.haveCorrections() ? ", where people did not correct them: " : ": ")
-                + methods.stream().map(DatasetCard::limit).distinct().sorted().collect(Collectors.joining("; ")) + ". ";
-    }
-
-    private static String limit(Provenance method) {
-        if (method.has(Provenance.Source.PROMPTS)) {
-            return "they show the objects that were given as prompts, and others may be missing";
-        }
-        if (method.has(Provenance.Source.TRAINED_MODEL)) {
-            return "they show what a trained model found, and objects unlike those of its dataset may be missing";
-        }
-        return method.has(Provenance.Source.DETECTOR)
-                ? "they show what a detector found, and small or hidden objects may be missing"
-                : "they show what moves against the camera, objects that move alike may be one, and what stands still is missing";
+                + methods.stream()
+                        .flatMap(method -> method.proposers().stream().limit(1))
+                        .map(ProposerTraits::limit)
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining("; "))
+                + ". ";
     }
 
     private String kinds() {

@@ -6,13 +6,13 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.classes.TrackClusters;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.VideoInfo;
@@ -213,7 +213,8 @@ public final class CollectionMerge {
     private String labelledBy() {
         Stream<String> ofKept =
                 kept.values().stream().map(video -> video.origin().labelledBy());
-        Stream<String> ofTheJob = added + replaced > 0 ? Stream.of(config.labelledBy()) : Stream.empty();
+        Stream<String> ofTheJob =
+                added + replaced > 0 ? Stream.of(Provenance.of(config).toString()) : Stream.empty();
         return Stream.concat(ofKept, ofTheJob)
                 .distinct()
                 .map(Provenance::of)

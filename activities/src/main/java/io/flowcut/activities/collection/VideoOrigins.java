@@ -5,9 +5,9 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
@@ -40,7 +40,7 @@ public final class VideoOrigins {
     /** The same video with its origin. */
     VideoResult recorded(VideoResult video, ArtifactStore store) {
         VideoSource source = video.info().source();
-        Provenance method = Provenance.of(config.labelledBy());
+        Provenance method = Provenance.of(config);
         String labelledBy = (source.prompts().isPresent() ? method.withPrompts() : method).toString();
         String file = state(Location.of(source.uri()), VideoIndex.of(video.info(), store));
         return video.with(new VideoOrigin(labelledBy, settings, request(source), file, Optional.empty()));

@@ -4,6 +4,9 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.method.ProposerTraits;
+import io.flowcut.activities.method.Remedies;
+import io.flowcut.activities.method.Remedy;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.track.ObjectCount;
 import io.flowcut.activities.track.VideoTracks;
@@ -12,44 +15,71 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Runs the checks that suit the way a video was labelled. It reads the tracks once, and keeps only a few numbers for each frame.
  *
  * @param video the whole video, as its proposers have described it
+ * @param proposers those that have worked on it, the strongest first
  * @param advice sentences about this video, which its most severe doubt gets
  */
 public record DoubtFinder(
-        Host host, VideoInfo video, PipelineConfig config, List<String> advice, StepProgress progress) {
+        Host host,
+        VideoInfo video,
+        PipelineConfig config,
+        List<ProposerTraits> proposers,
+        List<String> advice,
+        StepProgress progress) {
     /** To be raised when a check or its words change. */
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
 
     private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 
-    /** The doubts about the finished tracks of all proposers, the most severe first. */
-    public List<Doubt> find(ArtifactRef tracks) {
-        Method method = Method.of(video, config).orElse(null);
-        if (method == null) {
-            return List.of();
+    private static final String NOTHING_MOVES =
+            "nothing moves in the scene, so the video has no objects. For objects that stand still, such as parked cars, use --detector or --prompts";
+
+    /**
+     * The video with the doubts about the finished tracks of all proposers, the most severe first. One that has neither tracks nor doubts says why.
+     *
+     * @param count the number of these tracks
+     */
+    public VideoInfo describe(ArtifactRef tracks, int count) {
+        ProposerTraits judged = proposers.stream()
+                .filter(one -> one.remedies().isPresent())
+                .findFirst()
+                .orElse(null);
+        if (judged == null) {
+            return video;
         }
+        List<Object> asked = List.of(
+                proposers.stream().map(ProposerTraits::name).toList(),
+                advice,
+                Stream.of(Cause.values()).map(cause -> advice(cause, judged)).toList(),
+                Remedy.REGION.inUse().test(video, config),
+                wouldFindAllThatMoves(),
+                video.labelled(),
+                video.fixedCamera());
         String key = StepKey.of("doubts", VERSION)
                 .input(video.view().digest())
                 .input(tracks)
-                .input(Json.text(
-                        List.of(method, advice, inUse(), seeksAllThatMoves(), video.labelled(), video.fixedCamera())))
+                .input(Json.text(asked))
                 .input(ObjectCount.identity(config.fixed().count(), video.view()))
                 .hex();
-        return List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, () -> compute(tracks, method)));
+        List<Doubt> doubts =
+                List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, () -> compute(tracks, judged)));
+        return count == 0 && doubts.isEmpty() ? video.withWarning(NOTHING_MOVES) : video.withDoubts(doubts);
     }
 
-    private Doubt[] compute(ArtifactRef tracks, Method method) {
+    /** @param method the strongest proposer whose objects are no person's choice */
+    private Doubt[] compute(ArtifactRef tracks, ProposerTraits method) {
         View view = View.of(video, host.store());
         VideoIndex index = StoredJson.read(host.store(), video.index(), VideoIndex.class);
         UnexplainedChange change = new UnexplainedChange(view, SampledPairs.firstFrames(index, view));
@@ -69,18 +99,25 @@ public record DoubtFinder(
         List<Finding> findings = new ArrayList<>();
         tooFewObjects(objects, view, method).ifPresent(findings::add);
         flaws.forEach(flaw -> flaw.finding().ifPresent(findings::add));
-        if (seeksAllThatMoves()) {
+        if (proposers.stream().anyMatch(one -> !knowsObjects(one))) {
             try (FrameSource frames = host.videos().apply(video.view())) {
                 frames.passThrough();
                 change.finding(frames, progress).ifPresent(findings::add);
             }
         }
+        // To find nothing is right where no change in the image says otherwise.
+        if (objects.total() == 0
+                && wouldFindAllThatMoves()
+                && findings.stream().allMatch(finding -> finding.cause() == Cause.NO_TRACKS)) {
+            return new Doubt[0];
+        }
         Doubt[] doubts = findings.stream()
-                .map(finding -> finding.toDoubt(view, method.advice(finding.cause(), inUse())))
+                .map(finding -> finding.toDoubt(view, advice(finding.cause(), method)))
                 .sorted(Doubts.MOST_SEVERE_FIRST)
                 .toArray(Doubt[]::new);
         if (doubts.length > 0) {
-            doubts[0] = advised(doubts[0], method == Method.MOTION && objects.areMostlySmall());
+            doubts[0] = advised(
+                    doubts[0], !knowsObjects(method) && video.fixedCamera().isEmpty() && objects.areMostlySmall());
         }
         return doubts;
     }
@@ -88,33 +125,54 @@ public record DoubtFinder(
     private Doubt advised(Doubt doubt, boolean smallObjects) {
         List<String> sentences = new ArrayList<>(List.of(doubt.advice()));
         sentences.addAll(advice);
-        if (smallObjects && !inUse().contains(Remedy.REGION)) {
+        if (smallObjects && !Remedy.REGION.inUse().test(video, config)) {
             sentences.add(FOR_SMALL_OBJECTS);
         }
         return new Doubt(
                 doubt.cause(), doubt.frames(), doubt.severity(), doubt.message(), String.join(". ", sentences));
     }
 
-    private Set<Remedy> inUse() {
-        return Remedy.inUse(video, config);
+    private String advice(Cause cause, ProposerTraits method) {
+        Remedies remedies = method.remedies().orElseThrow();
+        return switch (cause) {
+            case NO_TRACKS, UNEXPLAINED_CHANGE ->
+                "If objects are missing, try " + untried(remedies.forMissingObjects());
+            case FEWER_THAN_COUNT ->
+                "Check --count, which holds for each region. If it is right, try "
+                        + untried(remedies.forMissingObjects());
+            case SHORT_TRACKS -> "If objects get several tracks, try " + untried(remedies.forFragments());
+            case MOTIONLESS_TRACKS ->
+                "If these are no objects, try " + untried(List.of(Remedy.MOVING_ONLY, Remedy.IGNORE));
+            case LOW_SCORES, UNSTEADY_MASKS -> "If the masks are wrong, try " + untried(remedies.forPoorMasks());
+        };
     }
 
-    private boolean seeksAllThatMoves() {
-        return config.method().hasOwnMethod() && !config.prediction().named();
+    private String untried(List<Remedy> remedies) {
+        return Remedy.untried(remedies, video, config);
+    }
+
+    /** A higher threshold than the usual one drops objects that move, too. */
+    private boolean wouldFindAllThatMoves() {
+        return proposers.stream().allMatch(one -> one.finds() == ProposerTraits.Finds.ALL_THAT_MOVES)
+                && config.matching().minTrackScore() <= MatchingConfig.DEFAULT.minTrackScore();
+    }
+
+    private static boolean knowsObjects(ProposerTraits proposer) {
+        return proposer.finds() == ProposerTraits.Finds.KNOWN_OBJECTS;
     }
 
     /** A network finds resting objects on purpose, and its scores have a scale of their own. */
-    private static boolean isFlaw(Cause cause, Method method) {
-        return !method.recognisesObjects() || (cause != Cause.MOTIONLESS_TRACKS && cause != Cause.LOW_SCORES);
+    private static boolean isFlaw(Cause cause, ProposerTraits method) {
+        return !knowsObjects(method) || (cause != Cause.MOTIONLESS_TRACKS && cause != Cause.LOW_SCORES);
     }
 
-    private Optional<Finding> tooFewObjects(ObjectsPerFrame objects, View view, Method method) {
+    private Optional<Finding> tooFewObjects(ObjectsPerFrame objects, View view, ProposerTraits method) {
         ObjectCount count = ObjectCount.of(config.fixed().count(), video.view(), host.store());
         if (count.each() > 0) {
             return objects.fewerThan(count.each() * count.groups());
         }
         // A fixed camera often watches an empty scene. What it misses there shows as unexplained change.
         return objects.noTracks(
-                frame -> method.recognisesObjects() || FrameRanges.contain(video.fixedCamera(), view.place(frame)));
+                frame -> knowsObjects(method) || FrameRanges.contain(video.fixedCamera(), view.place(frame)));
     }
 }

@@ -3,13 +3,13 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.workflows.ArtifactRef;
-import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -57,7 +57,7 @@ public final class DatasetAssembly {
     /** Writes a dataset whose labels were made as the configuration says. */
     public DatasetResult process(
             AssembleRequest request, OutputFolder output, CheckedTracks checked, StepProgress progress) {
-        return process(request, request.config().labelledBy(), output, checked, progress);
+        return process(request, Provenance.of(request.config()).toString(), output, checked, progress);
     }
 
     /**

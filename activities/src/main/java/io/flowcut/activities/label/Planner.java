@@ -8,6 +8,8 @@ import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
 import io.flowcut.activities.flow.VariationalFlow;
+import io.flowcut.activities.method.ProposerTraits;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -209,6 +211,23 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
 
     public Stream<Segmenter> segmenters() {
         return proposers.stream().map(Proposer::segmenter);
+    }
+
+    /** Checks that the models are whole and that their engines have a device. Returns a line for each, on what will run where. */
+    public List<String> checkModels(Networks networks) {
+        List<String> lines = new ArrayList<>();
+        if (config.flow().byNetwork()) {
+            lines.add(networks.check(config.flow().model(), ModelCard.Kind.FLOW));
+        }
+        proposers.forEach(
+                proposer -> proposer.traits().checkModel(config, networks).ifPresent(lines::add));
+        sams().forEach(name -> lines.add(networks.check(name, ModelCard.Kind.OUTLINE)));
+        return lines;
+    }
+
+    /** Those of its proposers, the strongest first. */
+    public List<ProposerTraits> traits() {
+        return proposers.stream().<ProposerTraits>map(Proposer::traits).toList();
     }
 
     /** The SAMs that are needed, by their names in the model cache. */

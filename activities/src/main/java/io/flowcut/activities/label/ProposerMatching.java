@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.DetectorClasses;
+import io.flowcut.activities.method.ProposerTraits;
 import io.flowcut.activities.objects.Lineage;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -20,6 +21,7 @@ import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.SkippedFrames;
+import io.flowcut.activities.track.TrackBuilder;
 import io.flowcut.activities.track.TrackCombination;
 import io.flowcut.activities.track.TrackSelection;
 import io.flowcut.activities.track.VideoMatching;
@@ -183,7 +185,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                         List.of(),
                         shots,
                         method.config().matching(),
-                        method.proposers() + " " + TrackCombination.VERSION
+                        proposers.stream().map(Proposer::name).toList() + " " + TrackCombination.VERSION
                                 + (method.config().instances().alwaysTiled() ? " in a crowd" : "")
                                 + revision.map(Role.Revision::identity).orElse(""),
                         (found, spill) -> {
@@ -195,6 +197,33 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
     }
 
     private MatchingResult match(Proposer proposer, List<Integer> shots) {
+        MatchingResult linked = link(proposer, shots);
+        List<Integer> rejected = linked.trackCount() == 0
+                ? List.of()
+                : proposer.rejected(video, linked.tracks(), work.keys(), host, progress);
+        // Masks that make no track would still be paired into training segments.
+        boolean strayMasks = linked.trackCount() == 0
+                && linked.segmentCount() > 0
+                && proposer.traits().finds() == ProposerTraits.Finds.ALL_THAT_MOVES;
+        if (rejected.isEmpty() && !strayMasks) {
+            return linked;
+        }
+        Set<Integer> ids = Set.copyOf(rejected);
+        return new VideoMatching(host.store())
+                .combine(
+                        video,
+                        List.of(linked),
+                        List.of(),
+                        shots,
+                        work.keys().config().matching(),
+                        "without " + rejected,
+                        (found, spill) -> TrackBuilder.ranked(found.get(0).stream()
+                                .filter(track -> !ids.contains(track.id()))
+                                .toList()),
+                        progress);
+    }
+
+    private MatchingResult link(Proposer proposer, List<Integer> shots) {
         VideoKeys keys = work.keys();
         Segmenter segmenter = proposer.segmenter();
         List<VideoMatching.Chunk> masks = ComputedList.of(

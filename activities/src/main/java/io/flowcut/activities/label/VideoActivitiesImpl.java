@@ -191,8 +191,9 @@ public final class VideoActivitiesImpl implements VideoActivities {
                 .filter(proposer -> !work.proposers().contains(proposer))
                 .flatMap(proposer -> proposer.advice(work.keys(), host, progress).stream())
                 .toList();
-        described = described.withDoubts(
-                new DoubtFinder(host, described, video.config(), advice, progress).find(matched.tracks()));
+        described = new DoubtFinder(
+                        host, described, video.config(), work.planner().traits(), advice, progress)
+                .describe(matched.tracks(), matched.trackCount());
         return described.equals(video.video()) ? matched : matched.with(described);
     }
 }

@@ -4,12 +4,6 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
-import io.flowcut.activities.propose.crowd.CrowdProposer;
-import io.flowcut.activities.propose.cuts.CutProposer;
-import io.flowcut.activities.propose.detector.DetectorProposer;
-import io.flowcut.activities.propose.fixed.FixedProposer;
-import io.flowcut.activities.propose.model.ModelProposer;
-import io.flowcut.activities.propose.motion.MotionProposer;
 import io.flowcut.activities.propose.prompts.GivenProposer;
 import io.flowcut.activities.propose.prompts.PromptProposer;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -17,23 +11,16 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 
-/** The registry of proposers. */
+/** Makes the proposers of a run. {@link Proposer.Factory#all} lists them. */
 public final class Proposers {
-    /** The strongest first. A weaker one adds only what the stronger ones lack. */
-    private static final List<Proposer.Factory> ALL = List.of(
-            PromptProposer::of,
-            DetectorProposer::of,
-            ModelProposer::of,
-            CutProposer::of,
-            FixedProposer::of,
-            CrowdProposer.beside(MotionProposer::of),
-            MotionProposer::of);
-
     private Proposers() {}
 
-    /** Those that the settings ask for, the strongest first. */
+    /** Those that the settings ask for and their helpers, the strongest first. */
     public static List<Proposer> of(PipelineConfig config, Networks networks) {
-        return ALL.stream().flatMap(one -> one.of(config, networks).stream()).toList();
+        return Proposer.Factory.all().stream()
+                .filter(one -> one.isRequested(config) || one.helps(config))
+                .map(one -> one.create(config, networks))
+                .toList();
     }
 
     /** Refuses what was given with a video and does not fit it, before any work is done. */

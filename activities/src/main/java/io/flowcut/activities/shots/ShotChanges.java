@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /**
  * Finds where shots begin. A frame begins a shot where the flow cannot explain it: the colours of its tokens differ from those that
  * the flow leads from, by much and by far more than between the frames around. A flash is no cut: soon after it the image
- * is what it was before. The frames of a gradual transition differ little, so {@link Dissolves} finds those.
+ * is what it was before. Nor is an {@link InfraredSwitch}. The frames of a gradual transition differ little, so {@link Dissolves} finds those.
  */
 public final class ShotChanges {
     /** Mean difference of colours, in units of Lab, that a cut makes at least. */
@@ -117,6 +117,9 @@ public final class ShotChanges {
         }
         FrameTokens[] around = window.toArray(FrameTokens[]::new);
         int middle = around.length - (frames - frame);
+        if (InfraredSwitch.isBetween(around[middle - 1], around[middle])) {
+            return;
+        }
         List<ColourQuantiles> colours = window.stream().map(ColourQuantiles::of).toList();
         double changed = colours.get(middle - 1).distance(colours.get(middle));
         for (int before = Math.max(0, middle - REACH); before < middle; before++) {

@@ -22,7 +22,7 @@ public record Shots(RecordStore store, VideoKeys keys) {
     /** The name of the step that looks at a whole video, in statistics. */
     public static final String STEP = "objects";
 
-    private static final int VERSION = 20;
+    private static final int VERSION = 21;
 
     /** @param flow key of the flow of the whole video */
     public static StepKey key(StepKey flow) {

@@ -41,6 +41,9 @@ final class Body implements Footprint {
 
     private static final double OTHER_CLASS = 0.6;
 
+    /** The least similarity from one frame to the next. All colours change when a camera switches to infrared, and then place and size decide. */
+    private static final double OTHER_COLOURS = 0.3;
+
     /** Its likeness falls by this factor for each frame in which it was not seen. */
     private static final double UNSEEN = 0.85;
 
@@ -174,7 +177,8 @@ final class Body implements Footprint {
         double distance = (centres + gap(other.pixels)) / 2 / spread;
         double growth = other.pixels.area() / area;
         double areas = growth < 1 ? Math.sqrt(growth) : Math.pow(growth, -GROWTH_POWER);
-        double similarity = source.embedding().similarity(other.source.embedding());
+        double similarity =
+                Math.max(wasJustSeen() ? OTHER_COLOURS : 0, source.embedding().similarity(other.source.embedding()));
         double sameClass = Objects.equals(source.category(), other.source.category()) ? 1 : OTHER_CLASS;
         return areas * similarity * sameClass * Math.pow(UNSEEN, frames - 1) / (1 + distance * distance);
     }

@@ -30,9 +30,13 @@ record Fragment(Track track, Traits traits, Course course, double activity) {
      * @param length the median, along its longer axis
      * @param range the longest way between two of its places, in diameters of a disc of its area
      * @param jitter the mean change of the logarithm of its area from one mask to the next
+     * @param leaps the share of its steps that are neither short for its size nor similar to the step before
      */
-    record Course(double area, double length, double range, double jitter) {
+    record Course(double area, double length, double range, double jitter, double leaps) {
         private static final int SAMPLES = 64;
+
+        /** A step is similar to the one before if it differs from it by less than this share of its length. */
+        private static final double PREDICTED = 0.7;
 
         static Course of(List<TrackMask> masks) {
             int count = Math.min(SAMPLES, masks.size());
@@ -40,6 +44,7 @@ record Fragment(Track track, Traits traits, Course course, double activity) {
             double[] areas = new double[count];
             double jitter = 0;
             double range = 0;
+            int leaps = 0;
             for (int i = 0; i < count; i++) {
                 int index = (int) ((masks.size() - 1L) * i / Math.max(1, count - 1));
                 double before =
@@ -47,13 +52,32 @@ record Fragment(Track track, Traits traits, Course course, double activity) {
                 Rle mask = masks.get(index).mask();
                 areas[i] = (double) mask.area();
                 jitter += Math.abs(Math.log(areas[i] / before)) / Math.max(1, count - 1);
+                leaps += isLeap(masks, index) ? 1 : 0;
                 places.add(Ellipse.of(mask));
                 range = places.stream().mapToDouble(places.get(i)::apart).reduce(range, Math::max);
             }
             double length = 4
                     * Math.sqrt(Median.of(
                             places.stream().mapToDouble(Ellipse::major).toArray()));
-            return new Course(Median.of(areas), length, range / (2 * Math.sqrt(Median.of(areas) / Math.PI)), jitter);
+            return new Course(
+                    Median.of(areas),
+                    length,
+                    range / (2 * Math.sqrt(Median.of(areas) / Math.PI)),
+                    jitter,
+                    (double) leaps / Math.max(1, count - 2));
+        }
+
+        private static boolean isLeap(List<TrackMask> masks, int index) {
+            if (index < 2) {
+                return false;
+            }
+            Ellipse first = Ellipse.of(masks.get(index - 2).mask());
+            Ellipse second = Ellipse.of(masks.get(index - 1).mask());
+            Ellipse third = Ellipse.of(masks.get(index).mask());
+            double miss =
+                    second.moved(second.x() - first.x(), second.y() - first.y()).apart(third);
+            double step = second.apart(third);
+            return step > Math.sqrt((double) masks.get(index).mask().area()) && miss > PREDICTED * step;
         }
 
         /** The mean, across its longer axis. */

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  *   <li>clarity: the mean score of the masks, which says how far they are above the noise;
  *   <li>life: the track travels, or it stirs in its place, or at least it looks like one that travels;
  *   <li>steadiness: it keeps its area from one frame to the next;
+ *   <li>continuity: it does not leap about while its area changes, as a chain of unrelated raindrops or snowflakes does;
  *   <li>permanence: it does not appear and vanish inside the frame after a moment, as noise does;
  *   <li>independence: it does not come and go beside a clearer track, as shadows and reflections do.
  * </ul>
@@ -80,7 +81,12 @@ final class TrackEvidence {
     }
 
     private double score(Fragment one) {
-        return one.track().score() * life(one) * steadiness(one) * permanence(one) * independence(one);
+        return one.track().score()
+                * life(one)
+                * steadiness(one)
+                * continuity(one)
+                * permanence(one)
+                * independence(one);
     }
 
     private double life(Fragment one) {
@@ -120,6 +126,11 @@ final class TrackEvidence {
 
     private static double steadiness(Fragment one) {
         return Math.exp(-one.course().jitter());
+    }
+
+    /** An animal in a time-lapse leaps too, but keeps its size. */
+    private static double continuity(Fragment one) {
+        return Math.max(ramp(one.course().leaps(), 0.7, 0.35), ramp(one.course().jitter(), 0.3, 0.1));
     }
 
     private double permanence(Fragment one) {

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.method.ProposerTraits;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -105,8 +106,21 @@ class DoubtFinderTest {
     }
 
     private List<Doubt> doubts(Track... tracks) {
+        return described(tracks).doubts();
+    }
+
+    private VideoInfo described(Track... tracks) {
         Host host = new Host(store, null, null, view -> images);
-        return new DoubtFinder(host, video, config, advice, frames -> {}).find(JsonLines.store(store, List.of(tracks)));
+        List<ProposerTraits> proposers = ProposerTraits.ALL.stream()
+                .filter(one -> one.isRequested(config)
+                        || (one.name().equals("fixed") && !video.fixedCamera().isEmpty()))
+                .toList();
+        return new DoubtFinder(host, video, config, proposers, advice, frames -> {})
+                .describe(JsonLines.store(store, List.of(tracks)), tracks.length);
+    }
+
+    private PipelineConfig withDetector() {
+        return Settings.with(config, Map.of("detector", new DetectorConfig("detr", 0, 5, 1, false)));
     }
 
     private List<String> causes(Track... tracks) {
@@ -122,6 +136,20 @@ class DoubtFinderTest {
                 .extracting(Doubt::warning)
                 .containsExactly("the masks cover only 0% of what changes in the image. If objects are missing, try"
                         + " --region around them, or --prompts. Frames: 30-59");
+    }
+
+    @Test
+    void aVideoWithoutTracksOrChangeSaysThatNothingMovesAndIsNotDoubted() {
+        assertThat(described().doubts()).isEmpty();
+        assertThat(described().warnings()).singleElement().asString().contains("nothing moves", "--detector");
+    }
+
+    @Test
+    void aThresholdThatMayHaveDroppedTheObjectsLeavesTheDoubt() {
+        config = Settings.with(
+                config, Map.of("matching", Settings.with(config.matching(), Map.of("minTrackScore", 0.9))));
+        assertThat(causes()).containsExactly("noTracks");
+        assertThat(described().warnings()).isEmpty();
     }
 
     @Test
@@ -146,7 +174,7 @@ class DoubtFinderTest {
 
     @Test
     void aDetectorMayFindParkedCarsAndIgnoreWhatMoves() {
-        config = Settings.with(config, Map.of("detector", new DetectorConfig("detr", 0, 5, 1, false)));
+        config = withDetector();
         images = frame -> image(walker(frame), 1, 0);
         assertThat(causes(track(0, 35, frame -> square(30, 80, 16)))).isEmpty();
         assertThat(doubts().get(0).advice()).contains("detector.minScore");
@@ -261,6 +289,7 @@ class DoubtFinderTest {
 
     @Test
     void addingTheMissingObjectSettlesTheDoubtButOneMaskDoesNot() {
+        config = withDetector();
         VideoInfo doubted = video.withDoubts(doubts());
         assertThat(Doubts.afterChange(doubted, List.of(), List.of(WALKER), store))
                 .isEmpty();
@@ -270,6 +299,7 @@ class DoubtFinderTest {
 
     @Test
     void completeFramesAreNotDoubted() {
+        config = withDetector();
         VideoInfo doubted = video.withDoubts(doubts());
         Doubt rest = Doubts.outside(doubted, List.of(new FrameRange(0, 45))).get(0);
         assertThat(rest.frames()).containsExactly(new FrameRange(45, 60));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.label.Planner;
+import io.flowcut.activities.method.ProposerTraits;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.Networks;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -223,7 +225,9 @@ final class PlanCommand extends BaseCommand {
             }
         }
         Map<String, Object> asGiven = ConfigSchema.values(given);
-        String proposer = given.pipeline().method().proposersInWords();
+        String proposer = ProposerTraits.requestedBy(given.pipeline()).stream()
+                .map(ProposerTraits::name)
+                .collect(Collectors.joining(" and "));
         printf(
                 "objects are proposed by %s, with %s masks%n",
                 proposer, run.segmenters().allMatch(Segmenter::getsFineMasks) ? "fine" : "coarse");

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.Markdown;
@@ -101,7 +102,7 @@ public record LabelJob(
                 id,
                 "Label " + Markdown.count(request.videos(), "video") + " as",
                 name,
-                "Method: " + Markdown.longCode(request.config().labelledBy()),
+                "Method: " + Markdown.longCode(Provenance.of(request.config()).toString()),
                 Map.of("dataset", name, "videos", request.videos()));
         return new Job.Submission<>(JobKind.LABELLING, request(job, places), opened, shown, overwritten, result);
     }

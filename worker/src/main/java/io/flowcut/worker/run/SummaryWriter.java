@@ -16,6 +16,8 @@ import io.flowcut.activities.corrections.Sample;
 import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.method.ProposerTraits;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.CollectionChanges;
@@ -41,7 +43,6 @@ import io.flowcut.worker.report.RunSummary.Video;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Provenance;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -81,7 +82,7 @@ final class SummaryWriter {
 
     /** For labels that were made as the settings say. */
     SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config) {
-        this(outputs, name, config, config.pipeline().labelledBy());
+        this(outputs, name, config, Provenance.of(config.pipeline()).toString());
     }
 
     SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy) {
@@ -94,7 +95,7 @@ final class SummaryWriter {
                 outputs,
                 request.name(),
                 worker.with(request.config()),
-                request.config().labelledBy(),
+                Provenance.of(request.config()).toString(),
                 request.promptsPath(),
                 request.duplicateRows());
     }
@@ -271,18 +272,11 @@ final class SummaryWriter {
         if (result.classes().filter(classes -> classes.leftOut() > 0).isPresent()) {
             return "tracks that are none of the classes were left out, which classes.keepUnnamed=true keeps";
         }
-        if (config.pipeline().prompts().given() && !config.pipeline().prompts().learn()) {
-            return "the prompts have few objects, or SAM lost them";
-        }
-        if (config.pipeline().detector().named()) {
-            return "the detector does not know such objects, they are too small for it (try detector.tiles=2), or detector.minScore is too high";
-        }
-        if (config.pipeline().prediction().named()) {
-            return "the model does not know such objects, or prediction.minScore is too high";
-        }
-        return config.pipeline().features().byNetwork()
-                ? "to the network most tokens are alike (try a higher ncut.tau), or nothing moves"
-                : "objects hardly move, are very small, or are seen too briefly; try --region around them, --count for a fixed camera, --detector or --prompts";
+        PipelineConfig pipeline = config.pipeline();
+        return ProposerTraits.requestedBy(pipeline).stream()
+                .flatMap(proposer -> proposer.whyFewMasks(pipeline).stream())
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Null where the run's own settings tell it, since commands up to 0.6.0 refuse a run.json with further fields. */

@@ -16,13 +16,11 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.siglip.Siglip;
 import io.flowcut.activities.models.siglip.SiglipEncoder;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.Trainable;
-import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.propose.api.Networks;
@@ -46,7 +44,6 @@ import io.flowcut.worker.report.RunSummary.Versions;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ClassesConfig;
-import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.VideoInfo;
@@ -120,13 +117,12 @@ public class StandardPipeline implements Pipeline {
                 new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
                 new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
         Consumer<PipelineConfig> check = run -> {
-            checkModels(run, networks);
-            if (Planner.of(run, networks)
-                    .namesTracks(() -> run.classes()
-                            .definitions()
-                            .map(stored -> ClassDefinitions.read(store, stored).classes())
-                            .orElseGet(() ->
-                                    ClassFile.of(storage.files(), run.classes().names())))) {
+            Planner planner = Planner.of(run, networks);
+            planner.checkModels(networks).forEach(StandardPipeline::log);
+            if (planner.namesTracks(() -> run.classes()
+                    .definitions()
+                    .map(stored -> ClassDefinitions.read(store, stored).classes())
+                    .orElseGet(() -> ClassFile.of(storage.files(), run.classes().names())))) {
                 checkEncoder(encoders.apply(run.classes()), runtime);
             }
         };
@@ -148,41 +144,6 @@ public class StandardPipeline implements Pipeline {
         return classes -> classes.byText()
                 ? new SiglipEncoder(Architectures.open(runtime, classes.model(), ModelCard.Kind.CLASSES, Siglip.class))
                 : shipped;
-    }
-
-    /** Checks that the models of a run are there and that their engines have a device, and logs what will run where. */
-    private static void checkModels(PipelineConfig run, Networks networks) {
-        ModelRuntime runtime = networks.runtime();
-        if (run.method().usesObjectness()) {
-            log("objectness and fusion: on " + runtime.describe(Engines.ONNX_RUNTIME));
-        }
-        if (run.flow().byNetwork()) {
-            log(describe(runtime, run.flow().model(), ModelCard.Kind.FLOW));
-        }
-        if (run.features().model().equals(FeaturesConfig.SHIPPED)) {
-            log("features: the shipped DINOv2 on " + runtime.describe(Engines.ONNX_RUNTIME));
-        } else if (run.features().byNetwork()) {
-            log(describe(runtime, run.features().model(), ModelCard.Kind.FEATURES));
-        }
-        if (run.detector().named()) {
-            String name = run.detector().model();
-            TrainedModels trained = networks.trained();
-            log(
-                    trained.has(name)
-                            ? "detector: " + name + " on " + runtime.describe(trained.check(name))
-                            : describe(runtime, name, ModelCard.Kind.DETECTOR));
-        }
-        Planner.of(run, networks).sams().forEach(sam -> log(describe(runtime, sam, ModelCard.Kind.OUTLINE)));
-        if (run.prediction().named()) {
-            String engine = networks.trained().check(run.prediction().model());
-            log("prediction: " + run.prediction().model() + " on " + runtime.describe(engine));
-        }
-    }
-
-    private static String describe(ModelRuntime runtime, String name, ModelCard.Kind kind) {
-        try (Model<?> model = Architectures.open(runtime, name, kind, AutoCloseable.class)) {
-            return runtime.describe(model.folder());
-        }
     }
 
     /** The digest of its weights takes seconds, and is checked only when they are loaded: stored embeddings need none. */

@@ -3,6 +3,7 @@ package io.flowcut.worker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.training.input.Configs;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NcutConfig;
@@ -196,7 +197,7 @@ class ConfigLoaderTest {
         PipelineConfig best = loader(Map.of())
                 .load(Preset.BEST.settings(), Optional.empty(), List.of())
                 .pipeline();
-        assertThat(best.labelledBy()).isEqualTo("flowcut, outlines by sam2.1-hiera-tiny");
+        assertThat(Provenance.of(best).toString()).isEqualTo("flowcut, outlines by sam2.1-hiera-tiny");
         assertThat(best.flow()).isEqualTo(PipelineConfig.DEFAULT.flow());
     }
 

@@ -5,7 +5,6 @@ import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** The part of the configuration that decides what a run computes; it travels in every request. */
 public record PipelineConfig(
@@ -25,13 +24,10 @@ public record PipelineConfig(
         @Added PromptsConfig prompts,
         @Added FixedConfig fixed)
         implements Strict {
-    /** What {@link #labelledBy} says of the labels of a trained model. */
+    /** What outputs say of the labels of a trained model. */
     public static final String MODEL = "model";
 
-    /** What {@link #labelledBy} says before the name of a detector. */
-    public static final String DETECTOR = "detector ";
-
-    /** What {@link #labelledBy} begins with for tracks from the labels of a user. */
+    /** What outputs say of tracks from the labels of a user. */
     public static final String PROMPTS = "prompts";
 
     public static final PipelineConfig DEFAULT = new PipelineConfig(
@@ -118,21 +114,5 @@ public record PipelineConfig(
     /** What a run with these settings does. */
     public RequestedMethod method() {
         return new RequestedMethod(this);
-    }
-
-    /**
-     * How the labels are made, as every output says it: what found the objects, and the network that made their masks, where one is named.
-     */
-    public String labelledBy() {
-        String found = method().proposers().stream()
-                .map(proposer -> switch (proposer) {
-                    case PROMPTS -> PROMPTS;
-                    case DETECTOR -> DETECTOR + detector.name();
-                    case MODEL -> MODEL;
-                    case FIXED -> "background subtraction";
-                    case MOTION, CUTS -> features.name();
-                })
-                .collect(Collectors.joining(Provenance.AND));
-        return outline.byNetwork() ? found + Provenance.MASKS_BY + outline.name() : found;
     }
 }

@@ -1,10 +1,9 @@
 package io.flowcut.workflows.config;
 
 import io.flowcut.workflows.TaskQueues;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /**
  * What the settings ask for, whatever the video: which proposers, with which networks. Which stages that takes is decided by the plan of each video.
@@ -38,6 +37,10 @@ public record RequestedMethod(PipelineConfig config) {
         }
     }
 
+    /**
+     * The proposers that exclude each other, and by which workflows choose queues and windows. Histories replay by them, so no answer for existing
+     * settings may change. A proposer that only adds to these needs no constant.
+     */
     public enum Proposer {
         MOTION,
         CUTS,
@@ -47,18 +50,18 @@ public record RequestedMethod(PipelineConfig config) {
         FIXED
     }
 
-    /** Those that find objects, the strongest first. A weaker one adds only what the stronger ones lack. */
-    public List<Proposer> proposers() {
+    /** Those that the settings ask for. */
+    public Set<Proposer> proposers() {
         PromptsConfig prompts = config.prompts();
         if (labelsGivenFramesAlone()) {
-            return List.of(Proposer.PROMPTS);
+            return Set.of(Proposer.PROMPTS);
         }
         Proposer own = config.prediction().named()
                 ? Proposer.MODEL
                 : config.features().byNetwork()
                         ? Proposer.CUTS
                         : config.fixed().forced() ? Proposer.FIXED : Proposer.MOTION;
-        List<Proposer> all = new ArrayList<>(prompts.given() ? List.of(Proposer.PROMPTS) : List.of());
+        Set<Proposer> all = prompts.given() ? EnumSet.of(Proposer.PROMPTS) : EnumSet.noneOf(Proposer.class);
         if (config.detector().named()) {
             all.add(Proposer.DETECTOR);
             if (config.detector().withMotion()
@@ -71,13 +74,6 @@ public record RequestedMethod(PipelineConfig config) {
             all.add(own);
         }
         return all;
-    }
-
-    /** Such as {@code prompts and motion}. */
-    public String proposersInWords() {
-        return proposers().stream()
-                .map(one -> one.name().toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining(" and "));
     }
 
     /** Whether it makes the labels that a model is to learn from. */
@@ -109,7 +105,7 @@ public record RequestedMethod(PipelineConfig config) {
 
     /** Whether objects are found in the key frames of a video alone. Prompts belong to given frames. */
     public boolean needsOnlyKeyFrames() {
-        return proposers().equals(List.of(Proposer.MOTION))
+        return proposers().equals(Set.of(Proposer.MOTION))
                 && !(samTracks() && config.outline().fullQuality());
     }
 

@@ -14,6 +14,7 @@ import io.temporal.workflow.Workflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +32,7 @@ final class ReleasedRun extends VideoRun {
         PipelineConfig config = request.ofVideo();
         RequestedMethod settings = config.method();
         List<Stage> stages = new ArrayList<>();
-        if (!settings.proposers().equals(List.of(Proposer.FIXED)) && !settings.labelsGivenFramesAlone()) {
+        if (!settings.proposers().equals(Set.of(Proposer.FIXED)) && !settings.labelsGivenFramesAlone()) {
             Stream.of(Step.FLOW, Step.TOKENS).forEach(step -> stages.add(stage(step, Scope.CHUNK)));
             if (settings.has(Proposer.DETECTOR)) {
                 stages.add(stage(Step.DETECT, Scope.CHUNK));

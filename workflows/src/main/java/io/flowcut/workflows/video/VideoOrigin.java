@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * How a video of an output was labelled. The videos of a collection come from many jobs, each with settings of its own.
  *
- * @param labelledBy as {@link PipelineConfig#labelledBy()}
+ * @param labelledBy what found the objects and made their masks, in words
  * @param settings those that differed from the defaults, by their keys
  * @param request a digest of all that was asked for: the settings, the place and the part of the video, its prompts and the classes. Empty where it was
  *     not recorded

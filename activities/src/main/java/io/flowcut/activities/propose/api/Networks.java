@@ -8,6 +8,7 @@ import io.flowcut.activities.models.flownet.NetworkFlow;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.Graph;
+import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ModelCard;
@@ -32,6 +33,13 @@ public record Networks(
                 new FusionNetwork(runtime),
                 new InstanceNetwork(runtime, objectness),
                 new TrainedModels(runtime, architectures, objectness, files));
+    }
+
+    /** Checks that a model of the cache is whole and has a device, and says for the log what will run where. */
+    public String check(String name, ModelCard.Kind kind) {
+        try (Model<?> model = Architectures.open(runtime, name, kind, AutoCloseable.class)) {
+            return runtime.describe(model.folder());
+        }
     }
 
     public FlowEstimator flow(FlowConfig flow) {

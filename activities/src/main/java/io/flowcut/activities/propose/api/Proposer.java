@@ -1,10 +1,12 @@
 package io.flowcut.activities.propose.api;
 
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.method.ProposerTraits;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
@@ -41,18 +43,42 @@ public interface Proposer {
         public static final Classes NONE = new Classes("", List.of());
     }
 
-    /** What the registry has of a proposer. */
-    interface Factory {
+    /** A proposer's line in the registry: its traits, and how it is made. */
+    interface Factory extends ProposerTraits {
+        /** The strongest first. */
+        static List<Factory> all() {
+            return ProposerTraits.ALL.stream().map(Factory.class::cast).toList();
+        }
+
+        /** That of the default method. */
+        static Factory weakest() {
+            return Iterables.getLast(all());
+        }
+
+        /** Whether it works beside those that the settings ask for. */
+        default boolean helps(PipelineConfig config) {
+            return false;
+        }
+
         /**
-         * Empty where the settings do not ask for it. It loads no network.
+         * It loads no network.
          *
          * @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when a model is not there
          */
-        Optional<Proposer> of(PipelineConfig config, Networks networks);
+        Proposer create(PipelineConfig config, Networks networks);
+
+        /** Checks that its model is whole and that the engine has a device, and says for the log what will run where. Empty where it has no model. */
+        default Optional<String> checkModel(PipelineConfig config, Networks networks) {
+            return Optional.empty();
+        }
     }
 
+    Factory traits();
+
     /** Its name in plans. */
-    String name();
+    default String name() {
+        return traits().name();
+    }
 
     /** In their order. */
     List<Stage> stages();
@@ -85,6 +111,16 @@ public interface Proposer {
     /** Whether SAM refines its tracks on request. A detector and a person say themselves what each object is. */
     default boolean isRefinedBySam() {
         return true;
+    }
+
+    /**
+     * The ids of its own tracks that turn out to be no objects. They are left out before other proposers or SAM see them.
+     *
+     * @param video the whole video
+     */
+    default List<Integer> rejected(
+            VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
+        return List.of();
     }
 
     /** The classes that its objects may have. */

@@ -17,7 +17,6 @@ import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Proposer.Needs;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
-import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
@@ -46,17 +45,9 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
 
     private static final int VERSION = 12;
 
-    /** @param other makes the proposer whose objects it adds to */
-    public static Factory beside(Factory other) {
-        return (config, networks) -> other.of(config, networks)
-                .filter(motion -> config.method().usesInstanceNetwork())
-                .map(motion -> new CrowdProposer(
-                        config, motion, networks.instances(), KeyFrameSegmenter.ofMasks(networks.runtime())));
-    }
-
     @Override
-    public String name() {
-        return "crowd";
+    public Factory traits() {
+        return new CrowdFactory();
     }
 
     @Override

@@ -23,7 +23,6 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
@@ -55,29 +54,26 @@ public record CutProposer(
 
     private static final TrackingRules TRACKING = TrackingRules.EVERY_FRAME.joiningParts();
 
-    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.method().has(RequestedMethod.Proposer.CUTS)) {
-            return Optional.empty();
-        }
+    static CutProposer of(PipelineConfig config, Networks networks) {
         ModelRuntime runtime = networks.runtime();
         Segmenter crf = CrfSegmenter.of(config, CrfSegmenter.Grid.TOKENS);
         try (NetworkFeatures features = new NetworkFeatures(config.features(), runtime)) {
             List<ModelUse> models = features.model().stream().toList();
             boolean asksWhatMoves = features.asksWhatMoves();
-            return Optional.of(new CutProposer(
+            return new CutProposer(
                     config,
                     runtime,
                     crf,
                     features.identity(),
                     models,
                     asksWhatMoves,
-                    new NormalizedCut(config.ncut(), asksWhatMoves)));
+                    new NormalizedCut(config.ncut(), asksWhatMoves));
         }
     }
 
     @Override
-    public String name() {
-        return "cuts";
+    public Factory traits() {
+        return new CutFactory();
     }
 
     @Override

@@ -20,7 +20,6 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -32,10 +31,7 @@ import java.util.function.Supplier;
 
 /** Proposes what a detector finds in key frames. All its detections are stored, and the wanted ones are chosen from them. */
 public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
-    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.method().has(RequestedMethod.Proposer.DETECTOR)) {
-            return Optional.empty();
-        }
+    static DetectorProposer of(PipelineConfig config, Networks networks) {
         ModelRuntime runtime = networks.runtime();
         DetectorModel model = DetectorModel.find(config.detector().model(), runtime, networks.trained());
         Segmenter segmenter = model.card().masks()
@@ -49,12 +45,12 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
             // Before the job begins, the classes are known unless they are in a file.
             proposer.filter(ClassDefinitions.Definition.all(ClassNames.split(classes.names())));
         }
-        return Optional.of(proposer);
+        return proposer;
     }
 
     @Override
-    public String name() {
-        return "detector";
+    public Factory traits() {
+        return new DetectorFactory();
     }
 
     @Override

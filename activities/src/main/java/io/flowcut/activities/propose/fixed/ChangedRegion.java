@@ -75,6 +75,16 @@ final class ChangedRegion {
         }
     }
 
+    /** Takes the ground that is only lit out of the region. */
+    void leaveOutLight() {
+        Plane lit = new LitGround(frame, background).in(relative.above(0));
+        for (int i = 0; i < lit.values().length; i++) {
+            if (lit.has(i)) {
+                relative.values()[i] = 0;
+            }
+        }
+    }
+
     /** @param noisy whether single pixels say too little to sharpen the outline */
     List<Candidate> bodies(boolean noisy) {
         Plane sharp = noisy ? relative : frame.difference(background).times(255 / peak);

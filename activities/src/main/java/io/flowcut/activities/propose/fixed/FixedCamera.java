@@ -1,12 +1,12 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.solo.InstanceNetwork;
+import io.flowcut.activities.shots.InfraredSwitch;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
@@ -22,6 +22,8 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Chooses the shots of a video that get background subtraction, and keeps what is known of each in the store. */
 record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgress progress) {
@@ -33,19 +35,35 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
 
     private static final int BRIEF_FRAMES = 50;
 
-    /** The shots that get subtraction. The choice is stored as a whole, since several steps ask for it, and a video may have thousands of shots. */
+    /**
+     * The shots that get subtraction, each divided into its {@linkplain #periods periods}. The choice is stored as a whole, since several steps ask
+     * for it, and a video may have thousands of shots.
+     */
     List<FrameRange> chosen() {
         List<Integer> starts = new Shots(host.store(), keys).starts();
-        List<FrameRange> shots = new ComputedList<>(
-                starts.size(), i -> PartWriter.shot(starts, i, keys.video().frames()));
+        Stream<FrameRange> periods = IntStream.range(0, starts.size())
+                .mapToObj(i -> PartWriter.shot(starts, i, keys.video().frames()))
+                .flatMap(shot -> periods(shot).stream());
         if (keys.config().fixed().forced()) {
-            return shots;
+            return periods.toList();
         }
-        StepKey key =
-                StepKey.of("fixed shots", VERSION).input(keys.video().digest()).input(keys.objectness());
-        Supplier<FrameRange[]> choose = () -> shots.stream().filter(this::suits).toArray(FrameRange[]::new);
+        StepKey key = StepKey.of("fixed periods", VERSION)
+                .input(keys.video().digest())
+                .input(keys.objectness());
+        Supplier<FrameRange[]> choose = () -> periods.filter(this::suits).toArray(FrameRange[]::new);
         return List.of(StoredJson.computeIfAbsent(
                 host.store(), key.input(starts.toString()).hex(), FrameRange[].class, choose));
+    }
+
+    /** The parts of a shot in colour and in infrared. Each has a background of its own, and tracks go on from one to the next. */
+    List<FrameRange> periods(FrameRange shot) {
+        if (isBrief(shot)) {
+            return List.of(shot);
+        }
+        Supplier<FrameRange[]> divide =
+                () -> look((size, read) -> InfraredSwitch.divide(shot, read)).toArray(FrameRange[]::new);
+        return List.of(
+                StoredJson.computeIfAbsent(host.store(), key("infrared switches", shot), FrameRange[].class, divide));
     }
 
     boolean suits(FrameRange shot) {

@@ -53,7 +53,7 @@ record FixedPart(
         for (int t = part.first(); t < part.end(); t++) {
             Subtraction.Compared compared = subtraction.compare(reduced(t));
             activity.add(compared);
-            List<Measured> found = subtraction.candidates(compared).stream()
+            List<Measured> found = subtraction.objects(compared).stream()
                     .filter(one -> count.each() == 0 || !scene.examples().isIntruder(one, count.each()))
                     .map(one -> new Measured(one, activity.of(one)))
                     .toList();

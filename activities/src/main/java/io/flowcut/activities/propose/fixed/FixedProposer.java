@@ -4,7 +4,6 @@ import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
@@ -29,15 +28,9 @@ import java.util.Optional;
 
 /** Proposes what differs from the background of a fixed camera: in the shots that {@link FixedCamera} finds suitable, or in all if the user says so. */
 public record FixedProposer(PipelineConfig config, InstanceNetwork network) implements Proposer {
-    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        RequestedMethod method = config.method();
-        boolean wanted = method.has(RequestedMethod.Proposer.FIXED) || method.choosesForEachShot();
-        return wanted ? Optional.of(new FixedProposer(config, networks.instances())) : Optional.empty();
-    }
-
     @Override
-    public String name() {
-        return "fixed";
+    public Factory traits() {
+        return new FixedFactory();
     }
 
     @Override
@@ -91,8 +84,9 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
 
     /** Prompts need flow, so a video that has some is decided shot by shot. */
     private Optional<PipelineConfig> alone(VideoKeys keys, Host host, StepProgress progress) {
-        boolean suits =
-                !config.prompts().given() && new FixedCamera(keys, host, network, progress).suits(keys.wholeVideo());
+        FixedCamera camera = new FixedCamera(keys, host, network, progress);
+        boolean suits = !config.prompts().given()
+                && camera.periods(keys.wholeVideo()).stream().allMatch(camera::suits);
         return suits ? Optional.of(config.with(FixedConfig.WHOLE_VIDEO)) : Optional.empty();
     }
 

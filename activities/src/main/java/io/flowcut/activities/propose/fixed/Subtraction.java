@@ -72,8 +72,18 @@ final class Subtraction {
         return new Compared(frame, expected, pose, Difference.of(frame, expected, levels.smoothing()), thresholds);
     }
 
-    /** By hysteresis: a region grows from a pixel that is far above its threshold, through all that are above theirs. */
+    /** All that has changed. A passing light counts too, since subtraction explains it as well as it does an object. */
     List<Candidate> candidates(Compared compared) {
+        return blobs(compared, /* withoutLight= */ false);
+    }
+
+    /** The candidates without the ground that is only lit. */
+    List<Candidate> objects(Compared compared) {
+        return blobs(compared, /* withoutLight= */ !background.plain());
+    }
+
+    /** By hysteresis: a region grows from a pixel that is far above its threshold, through all that are above theirs. */
+    private List<Candidate> blobs(Compared compared, boolean withoutLight) {
         short[] values = compared.difference().values();
         short[] limits = compared.thresholds().values();
         Arrays.fill(queued, false);
@@ -87,7 +97,7 @@ final class Subtraction {
             return List.of();
         }
         List<Candidate> found = new ArrayList<>();
-        regions.forEach(pixels -> found.addAll(bodies(pixels, compared)));
+        regions.forEach(pixels -> found.addAll(bodies(pixels, compared, withoutLight)));
         found.removeIf(one -> !examples.admit(one) || one.outline() < GHOST);
         return RestingObjects.regroup(withoutFringes(found), background.resting(), compared.frame());
     }
@@ -129,13 +139,17 @@ final class Subtraction {
         return end + 1;
     }
 
-    private List<Candidate> bodies(int[] pixels, Compared compared) {
+    private List<Candidate> bodies(int[] pixels, Compared compared, boolean withoutLight) {
         ChangedRegion.Extent extent = ChangedRegion.Extent.of(pixels, compared.difference());
         if (!examples.admit(pixels.length, extent.peak())) {
             return List.of();
         }
         double noise = levels.noise()
                 .at(extent.box().left(), extent.box().top(), compared.frame().size());
-        return new ChangedRegion(pixels, extent, compared).bodies(extent.peak() < NOISY * levels.smoothing() * noise);
+        ChangedRegion region = new ChangedRegion(pixels, extent, compared);
+        if (withoutLight && pixels.length >= LitGround.FEWEST_PIXELS) {
+            region.leaveOutLight();
+        }
+        return region.bodies(extent.peak() < NOISY * levels.smoothing() * noise);
     }
 }

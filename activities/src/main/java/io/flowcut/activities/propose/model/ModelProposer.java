@@ -30,7 +30,6 @@ import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
-import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -53,7 +52,7 @@ public final class ModelProposer implements Proposer {
     private final boolean inKeyFrames;
     private final Segmenter segmenter;
 
-    private ModelProposer(PipelineConfig all, Networks networks) {
+    ModelProposer(PipelineConfig all, Networks networks) {
         this.all = all;
         config = all.prediction();
         model = networks.trained().find(config.model());
@@ -71,15 +70,9 @@ public final class ModelProposer implements Proposer {
         }
     }
 
-    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        return config.method().has(RequestedMethod.Proposer.MODEL)
-                ? Optional.of(new ModelProposer(config, networks))
-                : Optional.empty();
-    }
-
     @Override
-    public String name() {
-        return "model";
+    public Factory traits() {
+        return new ModelFactory();
     }
 
     @Override

@@ -83,8 +83,8 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
     }
 
     @Override
-    public String name() {
-        return "prompts";
+    public Factory traits() {
+        return new PromptFactory();
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.KeyFrameCodec;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
@@ -26,7 +25,6 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
@@ -45,17 +43,6 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     /** To be raised whenever the same prompts and frames give other objects. */
     private static final int VERSION = 5;
 
-    public static Optional<Proposer> of(PipelineConfig config, Networks networks) {
-        if (!config.method().has(RequestedMethod.Proposer.PROMPTS)) {
-            return Optional.empty();
-        }
-        ModelRuntime runtime = networks.runtime();
-        if (config.prompts().learn()) {
-            return Optional.of(GivenProposer.of(config, runtime));
-        }
-        return Optional.of(new PromptProposer(config, runtime, KeyFrameSegmenter.ofBoxes(config.outline(), runtime)));
-    }
-
     /** Refuses prompts that do not fit their video. */
     public static void check(VideoInfo video, ArtifactStore store, StepProgress progress) {
         if (video.source().prompts().isPresent()) {
@@ -66,8 +53,8 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
     }
 
     @Override
-    public String name() {
-        return "prompts";
+    public Factory traits() {
+        return new PromptFactory();
     }
 
     @Override

@@ -130,8 +130,7 @@ public final class PromptReader {
         });
         PromptsConfig prompts = config.prompts();
         if (!prompts.learn()
-                && (config.method().proposers().equals(List.of(RequestedMethod.Proposer.PROMPTS))
-                        || !prompts.given())) {
+                && (config.method().proposers().equals(Set.of(RequestedMethod.Proposer.PROMPTS)) || !prompts.given())) {
             // Its probe skips a video without labels, and says why.
             PromptsConfig.Labels none =
                     store(place, labels, new VideoLabels(spill), classes, Optional.empty(), labels.firstFrame());

@@ -1,9 +1,9 @@
-package io.flowcut.workflows.config;
+package io.flowcut.activities.method;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.workflows.config.Provenance.Source;
+import io.flowcut.activities.method.Provenance.Source;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,15 +15,15 @@ class ProvenanceTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "flowcut | []",
-                "truth | []",
-                "dino-vits8 | []",
-                "prompts-net | []",
+                "flowcut | [VIDEO_ALONE]",
+                "truth | [VIDEO_ALONE]",
+                "dino-vits8 | [VIDEO_ALONE]",
+                "prompts-net | [VIDEO_ALONE]",
                 "model | [TRAINED_MODEL]",
-                "detector model | [DETECTOR]",
+                "detector model | [SUPERVISED_NETWORK]",
                 "annotated dataset | [ANNOTATED_DATASET]",
-                "flowcut, outlines by model | [MASK_NETWORK]",
-                "prompts and detector detr-resnet-50 and flowcut, outlines by sam2.1-hiera-tiny | [PROMPTS, DETECTOR, MASK_NETWORK]"
+                "flowcut, outlines by model | [VIDEO_ALONE, SUPERVISED_NETWORK]",
+                "prompts and detector detr-resnet-50 and flowcut, outlines by sam2.1-hiera-tiny | [VIDEO_ALONE, PROMPTS, SUPERVISED_NETWORK]"
             })
     void whatReleasesWroteIsUnderstoodAndWrittenBackUnchanged(String labelledBy, String sources) throws IOException {
         ObjectMapper json = new ObjectMapper();
@@ -40,7 +40,7 @@ class ProvenanceTest {
 
         assertThat(all).hasToString("flowcut and model, outlines by sam");
         assertThat(Stream.of(Source.values()).filter(all::has))
-                .containsExactly(Source.TRAINED_MODEL, Source.MASK_NETWORK);
+                .containsExactly(Source.VIDEO_ALONE, Source.SUPERVISED_NETWORK, Source.TRAINED_MODEL);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.flowcut.activities.doubts;
+package io.flowcut.activities.method;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,11 +15,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RemedyTest {
-    private static String advice(Method method, Cause cause, PipelineConfig config) {
+    private static String untried(PipelineConfig config, Remedy... remedies) {
         VideoSource source = new VideoSource("v", "file:/v", Optional.empty());
         ArtifactRef index = new ArtifactRef("file:/index", "application/json", "0".repeat(64), 0);
-        return method.advice(
-                cause, Remedy.inUse(new VideoInfo(source, "0".repeat(64), 9, 64, 64, index, List.of()), config));
+        return Remedy.untried(
+                List.of(remedies), new VideoInfo(source, "0".repeat(64), 9, 64, 64, index, List.of()), config);
     }
 
     @Test
@@ -27,9 +27,9 @@ class RemedyTest {
         PipelineConfig best = Settings.with(PipelineConfig.DEFAULT, Map.of("outline", new OutlineConfig("sam")));
         PipelineConfig counted = PipelineConfig.DEFAULT.with(Settings.with(FixedConfig.DEFAULT, Map.of("count", 2)));
 
-        assertThat(advice(Method.MOTION, Cause.LOW_SCORES, PipelineConfig.DEFAULT))
-                .endsWith("try --preset best, --detector, or --prompts");
-        assertThat(advice(Method.MOTION, Cause.LOW_SCORES, best)).endsWith("try --detector, or --prompts");
-        assertThat(advice(Method.SUBTRACTION, Cause.SHORT_TRACKS, counted)).endsWith("try --learn-from");
+        assertThat(untried(PipelineConfig.DEFAULT, Remedy.SAM, Remedy.DETECTOR, Remedy.PROMPTS))
+                .isEqualTo("--preset best, --detector, or --prompts");
+        assertThat(untried(best, Remedy.SAM, Remedy.DETECTOR, Remedy.PROMPTS)).isEqualTo("--detector, or --prompts");
+        assertThat(untried(counted, Remedy.COUNT)).isEqualTo("correcting them with flowcut review");
     }
 }

@@ -1,0 +1,62 @@
+package io.flowcut.activities.propose.motion;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.propose.motion.TrackMotion.Measured;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class StillTracksTest {
+    private static final StillTracks DEFAULT = new StillTracks(0.3, false);
+
+    private static final Measured WALKER = measured(1, 0, 20, 0.7);
+    private static final Measured WAITING = measured(2, 0, 0.5, 0.55);
+    private static final Measured HEDGE = measured(3, 0, 1, 0.2);
+    private static final Measured VAN_AHEAD = measured(4, 0, 1, 0.77);
+
+    private static Measured measured(int id, int first, double departure, double objectness) {
+        List<TrackMask> masks = IntStream.range(first, first + 20)
+                .mapToObj(frame -> new TrackMask(frame, Rle.full(4, 4), 0.8))
+                .toList();
+        return new Measured(
+                new Track(id, 0.6, masks, null), OptionalDouble.of(departure), OptionalDouble.of(objectness));
+    }
+
+    @Test
+    void whoWaitsBesideAWalkerStaysAndAHedgeDoesNot() {
+        assertThat(DEFAULT.among(List.of(WALKER, WAITING, HEDGE))).containsExactly(3);
+    }
+
+    @Test
+    void whereNothingMovesOnlyAClearObjectStays() {
+        assertThat(DEFAULT.among(List.of(WAITING, HEDGE, VAN_AHEAD))).containsExactly(2, 3);
+    }
+
+    @Test
+    void aWalkerAtAnotherTimeIsNoCompany() {
+        assertThat(DEFAULT.among(List.of(measured(1, 20, 20, 0.7), WAITING))).containsExactly(2);
+    }
+
+    @Test
+    void whatMovesNeedsNoObjectnessAndNorDoesWhatTheFlowCannotFollow() {
+        Measured blur = new Measured(HEDGE.track(), OptionalDouble.empty(), OptionalDouble.of(0));
+
+        assertThat(DEFAULT.among(List.of(measured(1, 0, 20, 0), blur))).isEmpty();
+    }
+
+    @Test
+    void withMovingOnlyObjectnessSavesNothing() {
+        assertThat(new StillTracks(0, true).among(List.of(WALKER, WAITING, VAN_AHEAD)))
+                .containsExactly(2, 4);
+    }
+
+    @Test
+    void aThresholdOfZeroKeepsAll() {
+        assertThat(new StillTracks(0, false).among(List.of(WAITING, HEDGE))).isEmpty();
+    }
+}
