@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.api;
 
-import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
@@ -52,7 +51,8 @@ public interface Proposer {
 
         /** That of the default method. */
         static Factory weakest() {
-            return Iterables.getLast(all());
+            List<Factory> all = all();
+            return all.get(all.size() - 1);
         }
 
         /** Whether it works beside those that the settings ask for. */

@@ -21,19 +21,25 @@ import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.TrackSelection;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.WorkingFrames;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -77,6 +83,21 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
     @Override
     public Role role() {
         return new Role.NeedsEvidence((keys, host, progress) -> isIdle(keys, host.store()));
+    }
+
+    /** Its tracks pass the test of those of motion, unless they are too small for the flow that this test relies on. */
+    @Override
+    public List<Integer> rejected(
+            VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
+        Set<Integer> still = new TreeSet<>(motion.rejected(video, tracks, keys, host, progress));
+        if (!still.isEmpty()) {
+            VideoTracks.forEach(host.store(), tracks, progress, track -> {
+                if (TrackSelection.isSmall(track)) {
+                    still.remove(track.id());
+                }
+            });
+        }
+        return List.copyOf(still);
     }
 
     private boolean isIdle(VideoKeys keys, ArtifactStore store) {
