@@ -21,6 +21,9 @@ final class FlowWindow {
     /** The forward-backward error at which a cell is lost: so many cells, plus this share of its step. */
     private static final double ERROR = 0.1;
 
+    /** Where most cells are lost in fewer steps, the background is no rigid scene, but water or smoke. */
+    private static final int FEWEST_STEPS = 3;
+
     /** One cell of the background is fitted in each square of this side. */
     private static final int SPACING = 3;
 
@@ -38,7 +41,7 @@ final class FlowWindow {
      * It ends early where most cells would be lost, as in a fast pan.
      *
      * @param flows of the frame and of those after it in its shot
-     * @return empty for the last frame of a shot
+     * @return empty where that is so soon that it tells nothing, and for the last frame of a shot
      */
     static Optional<FlowWindow> of(List<FlowPair> flows) {
         if (flows.size() < 2 || flows.get(0).forward().isEmpty()) {
@@ -59,10 +62,9 @@ final class FlowWindow {
                 break;
             }
             FlowWindow longer = window.then(forward.get(), back.get());
-            if (steps > 0
-                    && 2 * longer.cells().filter(longer::isFollowed).count()
-                            < window.cells().count()) {
-                break;
+            if (2 * longer.cells().filter(longer::isFollowed).count()
+                    < window.cells().count()) {
+                return steps < FEWEST_STEPS ? Optional.empty() : Optional.of(window);
             }
             window = longer;
         }

@@ -28,14 +28,20 @@ final class TrackMotion {
     /** A track moves if it does so in a quarter of its windows, or in so many, which is about a second. */
     private static final int ENOUGH_WINDOWS = 6;
 
+    /** The share of a track's windows that must tell something. */
+    private static final double LEAST_SHARE = 0.25;
+
     private final View view;
     private final List<Track> tracks;
     private final MasksByFrame<Track> masks;
     private final List<List<Double>> departures = new ArrayList<>();
+    /** The windows of each track, with those that told nothing. */
+    private final int[] windows;
+
     private final List<DoubleSummaryStatistics> objectness = new ArrayList<>();
 
     /**
-     * @param departure as {@link RigidScene#departure} has it; empty where the flow could not follow the track
+     * @param departure as {@link RigidScene#departure} has it; empty where the flow could not follow the track or its background
      * @param objectness the mean under its masks; empty where none of their frames has any
      */
     record Measured(Track track, OptionalDouble departure, OptionalDouble objectness) {}
@@ -45,6 +51,7 @@ final class TrackMotion {
         this.view = view;
         this.tracks = tracks;
         masks = new MasksByFrame<>(tracks, Track::masks);
+        windows = new int[tracks.size()];
         for (int i = 0; i < tracks.size(); i++) {
             departures.add(new ArrayList<>());
             objectness.add(new DoubleSummaryStatistics());
@@ -82,6 +89,7 @@ final class TrackMotion {
         // A very short track might lie between two regular windows.
         if (here.stream()
                 .anyMatch(seen -> frame % STEP == 0 || seen.track().masks().size() < 2 * STEP)) {
+            here.forEach(seen -> windows[seen.index()]++);
             FlowWindow.of(ahead).ifPresent(window -> add(window, here));
         }
     }
@@ -115,7 +123,7 @@ final class TrackMotion {
         DoubleSummaryStatistics under = objectness.get(index);
         return new Measured(
                 tracks.get(index),
-                departure,
+                own.size() < LEAST_SHARE * windows[index] ? OptionalDouble.empty() : departure,
                 under.getCount() == 0 ? OptionalDouble.empty() : OptionalDouble.of(under.getAverage()));
     }
 }
