@@ -57,7 +57,8 @@
     <flowcut.shared>${maven.multiModuleProjectDirectory}/../shared</flowcut.shared>
     <!-- The files that Javadoc shows; modules with public types name them. -->
     <javadoc.sources>none</javadoc.sources>
-    <temporal.version>1.38.0</temporal.version>
+    <temporal.version>1.42.0</temporal.version>
+    <grpc.version>1.85.1</grpc.version>
     <jackson.version>2.21.8</jackson.version>
     <javacpp.version>1.5.13</javacpp.version>
     <opencv.version>4.13.0-1.5.13</opencv.version>
@@ -66,7 +67,7 @@
     <!-- Chosen for the machine that builds, by the profiles below; -Dnative.platform=... -Dpytorch.platform=... for another. -->
     <native.platform>linux-x86_64</native.platform>
     <pytorch.platform>linux-x86_64</pytorch.platform>
-    <djl.version>0.35.1</djl.version>
+    <djl.version>0.36.0</djl.version>
     <pytorch.version>2.7.1</pytorch.version>
     <!-- Newer ones (1.29.0 does) report to Microsoft, and crash where a command line is longer than about 2,000 bytes. -->
     <onnxruntime.version>1.23.2</onnxruntime.version>
@@ -85,7 +86,7 @@
     <okhttp.version>5.3.2</okhttp.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- S3Proxy, which the tests use, needs the same one. -->
-    <jetty.version>12.1.12</jetty.version>
+    <jetty.version>12.1.15</jetty.version>
     <selenium.version>4.53.0</selenium.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
@@ -98,7 +99,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <victools.version>4.38.0</victools.version>
-    <aws.version>2.54.2</aws.version>
+    <aws.version>2.59.7</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -178,6 +179,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
