@@ -55,8 +55,7 @@ public final class TrackSelection {
         instanceMasks = new MasksByFrame<>(this.instances, Track::masks);
     }
 
-    /** Whether the flow may miss it. */
-    public static boolean isSmall(Track track) {
+    private static boolean isSmall(Track track) {
         Rle middle = track.masks().get(track.masks().size() / 2).mask();
         return RigidMask.isSmall(BoxedMask.of(middle), middle.width(), middle.height());
     }

@@ -21,7 +21,6 @@ import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
 import io.flowcut.activities.shots.VideoKeys;
-import io.flowcut.activities.track.TrackSelection;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.Host;
@@ -85,14 +84,15 @@ public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetw
         return new Role.NeedsEvidence((keys, host, progress) -> isIdle(keys, host.store()));
     }
 
-    /** Its tracks pass the test of those of motion, unless they are too small for the flow that this test relies on. */
+    /** Its tracks pass the test of those of motion, unless they are too small for the flow and the objectness that this test relies on. */
     @Override
     public List<Integer> rejected(
             VideoInfo video, ArtifactRef tracks, VideoKeys keys, Host host, StepProgress progress) {
         Set<Integer> still = new TreeSet<>(motion.rejected(video, tracks, keys, host, progress));
         if (!still.isEmpty()) {
             VideoTracks.forEach(host.store(), tracks, progress, track -> {
-                if (TrackSelection.isSmall(track)) {
+                if (FrameCandidates.isSmall(
+                        track.masks().get(track.masks().size() / 2).mask())) {
                     still.remove(track.id());
                 }
             });

@@ -42,8 +42,11 @@ record FrameCandidates(RgbImage image, List<FrameObject> moving, List<FrameObjec
     private static final double FADING = 0.9;
 
     static boolean isSmall(FrameObject object) {
-        return object.mask().area()
-                < SMALL * object.mask().width() * object.mask().height();
+        return isSmall(object.mask());
+    }
+
+    static boolean isSmall(Rle mask) {
+        return mask.area() < SMALL * mask.width() * mask.height();
     }
 
     /** The masks of motion and the regions of objectness, the strongest first. */

@@ -34,8 +34,8 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
-    private static final int VERSION = 27;
-    private static final int STILL_TRACKS_VERSION = 3;
+    private static final int VERSION = 28;
+    private static final int STILL_TRACKS_VERSION = 2;
 
     @Override
     public Factory traits() {

@@ -27,10 +27,10 @@ record StillTracks(double minScore, boolean movingOnly) {
     /** The objectness from which a still track begins to count: alone, and beside one that moves. */
     private static final double ALONE_FROM = 0.55;
 
-    private static final double IN_COMPANY_FROM = 0;
+    private static final double IN_COMPANY_FROM = 0.15;
 
     /** The objectness that whole objects have. */
-    private static final double OBJECT = 0.7;
+    private static final double OBJECT = 0.75;
 
     /** Taken where objectness is not known. */
     private static final double UNDECIDED = 0.5;
