@@ -24,7 +24,7 @@ public record PredictionConfig(
 
         @Setting(
                 value =
-                        "key frames a second, in which the model runs; 0 = 8, or every frame for the model of a scene and for one that predicts no boxes",
+                        "key frames a second, in which the model runs; 0 = 8 and fewer where little changes, or every frame for the model of a scene and for one that predicts no boxes",
                 min = 0,
                 max = 1000)
         @Added

@@ -10,8 +10,9 @@ import io.flowcut.workflows.config.FlowConfig;
  * The optical flow from a frame to the next one. A prediction estimates it once, for the tokens of its model, for the cuts between shots and for the tracker.
  *
  * @param reliable whether it leads to where things are in the next frame. It does not at a cut or a flash, or where objects jump, as in a time-lapse
+ * @param unexplained the mean square of the change that it leaves unexplained, beyond the noise
  */
-record FrameMotion(FlowField flow, boolean reliable) {
+record FrameMotion(FlowField flow, boolean reliable, double unexplained) {
     /** The levels by which noise and a fraction of a pixel make images differ. */
     private static final int NOISE = 15;
     /** The share of the change between two frames that the flow may leave unexplained. Ordinary video has 0.05 to 0.3, and a time-lapse about 0.6. */
@@ -22,16 +23,14 @@ record FrameMotion(FlowField flow, boolean reliable) {
         try (DisFlow estimator =
                 DisFlow.fast(new FlowConfig(FlowConfig.DIS, 1, Math.max(frame.width(), frame.height())))) {
             FlowField flow = estimator.estimate(frame, next);
-            return new FrameMotion(
+            return judged(
                     flow,
-                    explains(
-                            flow,
-                            frame.downsampled(flow.size()).pixels(),
-                            next.downsampled(flow.size()).pixels()));
+                    frame.downsampled(flow.size()).pixels(),
+                    next.downsampled(flow.size()).pixels());
         }
     }
 
-    private static boolean explains(FlowField flow, byte[] frame, byte[] next) {
+    private static FrameMotion judged(FlowField flow, byte[] frame, byte[] next) {
         float[] places = flow.vectors().clone();
         for (int y = 0, i = 0; y < flow.height(); y++) {
             for (int x = 0; x < flow.width(); x++, i += 2) {
@@ -44,9 +43,11 @@ record FrameMotion(FlowField flow, boolean reliable) {
         for (float error : errors) {
             sum += error;
         }
+        double unexplained = energy(errors);
         // The added level keeps the noise of a still scene from counting as a change.
-        return sum <= NOISE * errors.length
-                && energy(errors) <= UNEXPLAINED * (energy(PlaneFilter.difference(frame, next)) + 1);
+        boolean reliable = sum <= NOISE * errors.length
+                && unexplained <= UNEXPLAINED * (energy(PlaneFilter.difference(frame, next)) + 1);
+        return new FrameMotion(flow, reliable, unexplained);
     }
 
     /** The mean square of what exceeds the noise. */

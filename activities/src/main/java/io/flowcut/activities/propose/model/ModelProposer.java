@@ -208,7 +208,9 @@ public final class ModelProposer implements Proposer {
                     model.open(),
                     host.videos().apply(video),
                     video,
-                    keyFrames,
+                    config.rate() > 0
+                            ? StagedPrediction.KeyFrames.exactly(keyFrames)
+                            : StagedPrediction.KeyFrames.atMost(keyFrames),
                     new InstanceModel.Reading(config.minScore(), isGuided()),
                     storesMotion ? withMotion : (frame, image, flow) -> {});
         };

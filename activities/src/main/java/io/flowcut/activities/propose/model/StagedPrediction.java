@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.model;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.base.step.FrameStep;
@@ -42,11 +43,14 @@ import java.util.stream.Stream;
  */
 final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     /** To be raised whenever the same frames and model give other objects or another flow. */
-    static final int VERSION = 4;
+    static final int VERSION = 5;
     /** Each block of so many frames has its own key frames. So a chunk of the default length needs no tokens of another one. */
     private static final int BLOCK = 16;
     /** Frames that a CPU takes together, so that each of its threads has about one key frame. */
     private static final int ON_A_CORE = 3;
+
+    /** The sum of {@link FrameMotion#unexplained} up to which tokens are carried past a spare key frame. A grazing cow stays below, and a running dog does not. */
+    private static final double CALM = 60;
 
     private final Lease<InstanceModel> lease;
     private final InstanceModel.Stages stages;
@@ -54,7 +58,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     private final FrameSource source;
     private final VideoInfo video;
     private final FrameSize flowSize;
-    private final NavigableSet<Integer> keys;
+    private final KeyFrames keys;
     private final InstanceModel.Reading reading;
     private final MotionListener listener;
     private final NavigableMap<Integer, Frame> decoded = new TreeMap<>();
@@ -83,18 +87,53 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     /** A key frame, and the motion of the frames between it and another one. */
     record Neighbour(Frame key, List<Supplier<FrameMotion>> steps) {}
 
-    /** @param neighbours none for a key frame */
-    record Input(Frame own, Optional<Supplier<FrameMotion>> motion, List<Neighbour> neighbours) {}
+    /**
+     * @param all every key frame
+     * @param firm those that are needed even where the flow explains nearly all change. At most one other lies between two of them
+     */
+    record KeyFrames(NavigableSet<Integer> all, NavigableSet<Integer> firm) {
+        static KeyFrames exactly(NavigableSet<Integer> all) {
+            return new KeyFrames(all, all);
+        }
+
+        /** In each block, every second one is spare, unless it is the last. */
+        static KeyFrames atMost(NavigableSet<Integer> all) {
+            return new KeyFrames(all, new TreeSet<>(Sets.filter(all, key -> {
+                NavigableSet<Integer> block = inBlockOf(key, all);
+                return block.headSet(key).size() % 2 == 0 || block.higher(key) == null;
+            })));
+        }
+    }
+
+    /**
+     * @param near the key frames on both sides; none for a key frame
+     * @param firm the same among the firm ones
+     * @param span the motion from the one of these to the other
+     */
+    record Input(
+            Frame own,
+            Optional<Supplier<FrameMotion>> motion,
+            List<Neighbour> near,
+            List<Neighbour> firm,
+            List<Supplier<FrameMotion>> span) {
+        /** All frames of a span decide alike, so that a spare key frame is encoded for all of them or for none. */
+        List<Neighbour> neighbours() {
+            List<FrameMotion> steps = span.stream().map(Supplier::get).toList();
+            boolean calm = steps.stream().allMatch(FrameMotion::reliable)
+                    && steps.stream().mapToDouble(FrameMotion::unexplained).sum() < CALM;
+            return calm ? firm : near;
+        }
+    }
 
     /**
      * @param lease closed with this, as is the source
-     * @param keys as {@link #keyFrames} gives them
+     * @param keys of those that {@link #keyFrames} gives
      */
     StagedPrediction(
             Lease<InstanceModel> lease,
             FrameSource source,
             VideoInfo video,
-            NavigableSet<Integer> keys,
+            KeyFrames keys,
             InstanceModel.Reading reading,
             MotionListener listener) {
         this.lease = lease;
@@ -129,25 +168,37 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
 
     @Override
     public Input read(int index) {
-        int block = index / BLOCK * BLOCK;
-        NavigableSet<Integer> near = keys.subSet(block, true, block + BLOCK, false);
-        int first = Objects.requireNonNullElse(near.floor(index), index);
-        int last = Objects.requireNonNullElse(near.ceiling(index), index);
+        NavigableSet<Integer> firm = inBlockOf(index, keys.firm());
+        int first = Objects.requireNonNullElse(firm.floor(index), index);
+        int last = Objects.requireNonNullElse(firm.ceiling(index), index);
         decoded.headMap(first).clear();
         motions.headMap(first).clear();
+        // Frames are decoded in their order.
+        List<Supplier<FrameMotion>> span = steps(first, last);
+        return new Input(
+                frame(index),
+                steps(index, Math.min(index + 1, video.frames() - 1)).stream().findFirst(),
+                neighbours(index, inBlockOf(index, keys.all())),
+                neighbours(index, firm),
+                span);
+    }
+
+    private static NavigableSet<Integer> inBlockOf(int index, NavigableSet<Integer> keys) {
+        int block = index / BLOCK * BLOCK;
+        return keys.subSet(block, true, block + BLOCK, false);
+    }
+
+    private List<Neighbour> neighbours(int index, NavigableSet<Integer> among) {
+        int first = Objects.requireNonNullElse(among.floor(index), index);
+        int last = Objects.requireNonNullElse(among.ceiling(index), index);
         List<Neighbour> neighbours = new ArrayList<>();
         if (first < index) {
             neighbours.add(new Neighbour(frame(first), steps(first, index)));
         }
         if (last > index) {
-            // Frames are decoded in their order.
-            List<Supplier<FrameMotion>> steps = steps(index, last);
-            neighbours.add(new Neighbour(frame(last), steps));
+            neighbours.add(new Neighbour(frame(last), steps(index, last)));
         }
-        return new Input(
-                frame(index),
-                steps(index, Math.min(index + 1, video.frames() - 1)).stream().findFirst(),
-                neighbours);
+        return neighbours;
     }
 
     private List<Supplier<FrameMotion>> steps(int from, int to) {
@@ -242,7 +293,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     @Override
     public long bytes() {
         FrameSize size = WorkingFrames.size(video.width(), video.height());
-        return (3L + 80 / batch()) * size.width() * size.height()
+        return (6L + 80 / batch()) * size.width() * size.height()
                 + 64L * lease.model().width() * lease.model().height();
     }
 

@@ -107,7 +107,7 @@ class StagedPredictionTest {
         public void close() {}
     }
 
-    /** Seven frames with the key frames 1 and 5, on a device that takes them all at once. */
+    /** Seven frames with the key frames 1 and 5 and the spare one 3, on a device that takes them all at once. */
     private static Columns predict(IntFunction<RgbImage> images) {
         List<RgbImage> frames = IntStream.range(0, 7).mapToObj(images).toList();
         Columns model = new Columns(frames, new BatchSize("images", 16), new ArrayList<>(), new ArrayList<>());
@@ -117,7 +117,7 @@ class StagedPredictionTest {
                 Runtimes.CPU.trained(UUID.randomUUID().toString(), () -> model),
                 frames::get,
                 video,
-                new TreeSet<>(List.of(1, 5)),
+                StagedPrediction.KeyFrames.atMost(new TreeSet<>(List.of(1, 3, 5))),
                 new InstanceModel.Reading(0.3, true),
                 (frame, image, flow) -> {})) {
             assertThat(step.batch()).isEqualTo(16);
@@ -136,11 +136,18 @@ class StagedPredictionTest {
     }
 
     @Test
-    void tokensDoNotCrossAFlashWhichGetsItsOwn() {
-        Columns model = predict(index -> index == 3 ? new RgbImage(256, 128, new byte[3 * 256 * 128]) : panned(index));
+    void aFlashGetsItsOwnTokensAndMakesTheSpareKeyFrameNeeded() {
+        Columns model = predict(index -> index == 2 ? new RgbImage(256, 128, new byte[3 * 256 * 128]) : panned(index));
 
-        assertThat(model.encoded()).containsExactly(List.of(1, 3, 5));
-        assertThat(model.middles().get(0).get(2)).isCloseTo(9, within(0.1f));
+        assertThat(model.encoded()).containsExactly(List.of(1, 2, 3, 5));
+        assertThat(model.middles().get(0).get(1)).isCloseTo(8.5f, within(0.1f));
+    }
+
+    @Test
+    void theFirstAndTheLastKeyFrameOfABlockAreNeverSpare() {
+        assertThat(StagedPrediction.KeyFrames.atMost(new TreeSet<>(List.of(1, 4, 8, 11, 14, 18, 22, 26, 30)))
+                        .firm())
+                .containsExactly(1, 8, 14, 18, 26, 30);
     }
 
     @Test
