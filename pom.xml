@@ -57,7 +57,7 @@
     <flowcut.shared>${maven.multiModuleProjectDirectory}/../shared</flowcut.shared>
     <!-- The files that Javadoc shows; modules with public types name them. -->
     <javadoc.sources>none</javadoc.sources>
-    <temporal.version>1.42.0</temporal.version>
+    <temporal.version>1.38.0</temporal.version>
     <grpc.version>1.85.1</grpc.version>
     <jackson.version>2.21.8</jackson.version>
     <javacpp.version>1.5.13</javacpp.version>
