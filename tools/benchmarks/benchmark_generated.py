@@ -70,11 +70,11 @@ def draw(scene: Scene, video: Path, masks: Path) -> None:
 
 
 def draw_parallax(video: Path) -> None:
-    """A camera slides past a far wall, a floor that comes nearer at the bottom, and a post that stands on it."""
+    """A camera slides past a far wall, a floor that comes nearer at the bottom, and a hedge that stands on it."""
     width, height, horizon, foot = 432, 240, 100, 215
     random = np.random.RandomState(0)
-    wall, floor, post = (
-        texture(random, 2 * width, height, colour) for colour in ((170, 150, 140), (110, 150, 125), (60, 80, 110))
+    wall, floor, hedge = (
+        texture(random, 2 * width, height, colour) for colour in ((170, 150, 140), (110, 150, 125), (60, 100, 70))
     )
     rows, columns = np.mgrid[:height, :width].astype(np.float32)
     # A point's speed is inverse to its depth, which on a floor is inverse to its distance from the horizon.
@@ -84,8 +84,8 @@ def draw_parallax(video: Path) -> None:
         behind = np.where(rows[:, :1, None] < horizon, wall, floor)
         image = cv2.remap(behind, columns + speed * frame, rows, cv2.INTER_LINEAR)
         place = columns + speed[foot, 0] * frame
-        on_post = (abs(place - 300) < 22) & (rows < foot)
-        image[on_post] = cv2.remap(post, place, rows, cv2.INTER_LINEAR)[on_post]
+        on_hedge = (place > 350 + 10 * np.sin(rows / 9)) & (rows < foot)
+        image[on_hedge] = cv2.remap(hedge, place, rows, cv2.INTER_LINEAR)[on_hedge]
         writer.write(image)
     writer.release()
 
