@@ -112,11 +112,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
                 .forEach(proposer -> parts.add(match(proposer, shots)));
         if (work.planner().sam().isPresent()) {
             // It refines the weakest proposers, so its tracks take the last place for all of them.
-            MatchingResult refined = new SamTracks(host, video, work, progress).join(beforeSam());
-            // It may have parted a shadow from its object, or kept only the still part of a track.
-            Proposer strongest =
-                    proposers.stream().filter(work::isRefined).findFirst().orElseThrow();
-            parts.add(withoutRejected(refined, strongest, shots));
+            parts.add(new SamTracks(host, video, work, progress).join(beforeSam()));
         }
         MatchingResult whole = together(proposers, parts, revision, shots);
         List<Proposer.Classes> known =
@@ -201,10 +197,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
     }
 
     private MatchingResult match(Proposer proposer, List<Integer> shots) {
-        return withoutRejected(link(proposer, shots), proposer, shots);
-    }
-
-    private MatchingResult withoutRejected(MatchingResult linked, Proposer proposer, List<Integer> shots) {
+        MatchingResult linked = link(proposer, shots);
         List<Integer> rejected = linked.trackCount() == 0
                 ? List.of()
                 : proposer.rejected(video, linked.tracks(), work.keys(), host, progress);

@@ -114,7 +114,7 @@ public interface Proposer {
     }
 
     /**
-     * The ids of its own tracks that turn out to be no objects. They are left out before other proposers or SAM see them, and again after SAM.
+     * The ids of its own tracks that turn out to be no objects. They are left out before other proposers or SAM see them.
      *
      * @param video the whole video
      */
