@@ -59,6 +59,7 @@
     <javadoc.sources>none</javadoc.sources>
     <temporal.version>1.38.0</temporal.version>
     <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <jackson.version>2.21.8</jackson.version>
     <javacpp.version>1.5.13</javacpp.version>
     <opencv.version>4.13.0-1.5.13</opencv.version>
@@ -179,6 +180,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
