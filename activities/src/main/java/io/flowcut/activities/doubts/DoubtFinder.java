@@ -44,7 +44,7 @@ public record DoubtFinder(
     private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 
     private static final String NOTHING_MOVES =
-            "nothing moves in the scene, so the video has no objects. For objects that stand still, such as parked cars, use --detector or --prompts";
+            "nothing moves in the scene, so no object was found. For objects that stand still, such as parked cars, use --detector or --prompts";
 
     /**
      * The video with the doubts about the finished tracks of all proposers, the most severe first. One that has neither tracks nor doubts says why.
