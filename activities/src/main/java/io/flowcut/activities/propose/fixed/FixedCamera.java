@@ -35,6 +35,9 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
 
     private static final int BRIEF_FRAMES = 50;
 
+    /** A shorter shot has too few frames for two backgrounds. */
+    private static final int SHORTEST_DIVIDED = 16;
+
     /**
      * The shots that get subtraction, each divided into its {@linkplain #periods periods}. The choice is stored as a whole, since several steps ask
      * for it, and a video may have thousands of shots.
@@ -57,7 +60,7 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
 
     /** The parts of a shot in colour and in infrared. Each has a background of its own, and tracks go on from one to the next. */
     List<FrameRange> periods(FrameRange shot) {
-        if (isBrief(shot)) {
+        if (shot.size() < SHORTEST_DIVIDED) {
             return List.of(shot);
         }
         Supplier<FrameRange[]> divide =
