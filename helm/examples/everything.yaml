@@ -75,7 +75,7 @@ pools:
   gpu:
     queues: [gpu]
     image:
-      tag: 0.6.0-cuda
+      tag: 0.7.0-cuda
     resources:
       requests: {cpu: "10", memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
       limits: {memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
