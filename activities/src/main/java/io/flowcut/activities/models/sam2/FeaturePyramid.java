@@ -25,7 +25,7 @@ final class FeaturePyramid extends ConfiguredLayer {
         return new Pointwise(size("backbone_channel_list/" + index), size("fpn_hidden_size"));
     }
 
-    /** One level: (H, W, C). */
+    /** One level: (H, W, C). Several images may lie one below the other. */
     NDArray level(Pass pass, List<NDArray> levels, int number) {
         NDArray own = maps.get(number).apply(pass, levels.get(number));
         return takesCoarser(number) ? own.add(twice(level(pass, levels, number + 1))) : own;

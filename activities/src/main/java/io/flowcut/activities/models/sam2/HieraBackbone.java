@@ -43,33 +43,35 @@ final class HieraBackbone extends ConfiguredLayer {
     }
 
     /**
-     * The features after each stage, the finest first: (H, W, C).
+     * The features after each stage, the finest first: (N * H, W, C), with the images one below the other.
      *
-     * @param image (1, 3, S, S), normalised
+     * @param images (N, 3, S, S), normalised
      */
-    List<NDArray> process(Pass pass, NDArray image) {
+    List<NDArray> process(Pass pass, NDArray images) {
         List<NDArray> levels = new ArrayList<>();
-        NDArray x = pass.apart(image, this::embed);
+        NDArray x = pass.apart(images, this::embed);
+        long side = x.size(1);
+        x = x.reshape(-1, channels);
         for (List<HieraBlock> stage : stages) {
             for (HieraBlock block : stage) {
-                x = pass.apart(x, block::apply);
+                long before = side;
+                x = pass.apart(x, (part, tokens) -> block.apply(part, tokens, before));
+                side = block.sideAfter(side);
             }
-            long side = HieraBlock.sideOf(x);
-            levels.add(x.reshape(side, side, -1));
+            levels.add(x.reshape(images.size(0) * side, side, -1));
         }
         return levels;
     }
 
-    private NDArray embed(Pass pass, NDArray image) {
-        NDArray seen = Conv2d.conv2d(image, pass.weight(patches), pass.weight(patchShift), stride, padding)
-                .singletonOrThrow()
-                .squeeze(0);
-        long height = seen.size(1);
-        long width = seen.size(2);
+    /** To (N, H, W, C). */
+    private NDArray embed(Pass pass, NDArray images) {
+        NDArray seen = Conv2d.conv2d(images, pass.weight(patches), pass.weight(patchShift), stride, padding)
+                .singletonOrThrow();
+        long height = seen.size(2);
+        long width = seen.size(3);
         // What comes first says how the sum lies in memory.
         return pass.view(constant(List.of(height, width), once -> positions(once, height, width)))
-                .add(seen.transpose(1, 2, 0))
-                .reshape(-1, channels);
+                .add(seen.transpose(0, 2, 3, 1));
     }
 
     /** Where each token lies in the image, and where in its window. */

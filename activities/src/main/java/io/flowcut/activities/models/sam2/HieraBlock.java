@@ -58,9 +58,8 @@ final class HieraBlock extends ConfiguredLayer {
         narrowing = part("mlp.proj_out", new Dense(hidden, out));
     }
 
-    /** The tokens of a square image, row by row: (tokens, in) to (tokens, out), or a quarter as many. */
-    NDArray apply(Pass pass, NDArray tokens) {
-        long side = sideOf(tokens);
+    /** The tokens of square images of this side, one after the other and row by row: (tokens, in) to (tokens, out), or a quarter as many. */
+    NDArray apply(Pass pass, NDArray tokens, long side) {
         NDArray normal = before.apply(pass, tokens);
         NDArray kept =
                 shortcut.map(map -> pool(map.applyToMany(pass, normal), side)).orElse(tokens);
@@ -75,8 +74,9 @@ final class HieraBlock extends ConfiguredLayer {
         return rows;
     }
 
-    static long sideOf(NDArray tokens) {
-        return Math.round(Math.sqrt((double) tokens.size(0)));
+    /** The height and width of what it makes of images of this side. */
+    long sideAfter(long side) {
+        return halves ? side / 2 : side;
     }
 
     private NDArray feedForward(Pass pass, NDArray x) {
@@ -87,14 +87,15 @@ final class HieraBlock extends ConfiguredLayer {
         long window = windowSide == 0 ? side : windowSide;
         long across = (side + window - 1) / window;
         long padded = across * window;
-        int stride = halves ? 2 : 1;
+        long count = x.size(0) / (side * side) * across * across;
         NDArray all = asked.applyToMany(pass, withSide(x, side, padded));
         NDList projected = halves
-                ? windows(pool(EngineArrays.slice(all, 1, 0, out), padded), across, window / 2)
-                        .addAll(windows(EngineArrays.slice(all, 1, out, 3L * out), across, window))
-                : windows(all, across, window);
+                ? windows(pool(EngineArrays.slice(all, 1, 0, out), padded), count, across, window / 2)
+                        .addAll(windows(EngineArrays.slice(all, 1, out, 3L * out), count, across, window))
+                : windows(all, count, across, window);
         NDArray seen = Attention.attend(pass, projected.get(0), projected.get(1), projected.get(2));
-        return mixed.applyToMany(pass, withSide(image(seen, across, window / stride), padded / stride, side / stride));
+        return mixed.applyToMany(
+                pass, withSide(images(seen, across, sideAfter(window)), sideAfter(padded), sideAfter(side)));
     }
 
     /** Adds zeros below and to the right, or cuts off what lies there. */
@@ -103,9 +104,10 @@ final class HieraBlock extends ConfiguredLayer {
         if (more == 0) {
             return x;
         }
-        NDArray image = x.reshape(side, side, -1);
-        return (more > 0 ? image.pad(new Shape(0, 0, 0, more, 0, more), 0) : image.get(":{}, :{}", wanted, wanted))
-                .reshape(wanted * wanted, -1);
+        long channels = x.size(1);
+        NDArray images = x.reshape(-1, side, side, channels);
+        return (more > 0 ? images.pad(new Shape(0, 0, 0, more, 0, more), 0) : images.get(":, :{}, :{}", wanted, wanted))
+                .reshape(-1, channels);
     }
 
     /** The largest of four, where the block halves height and width. */
@@ -113,22 +115,22 @@ final class HieraBlock extends ConfiguredLayer {
         if (!halves) {
             return x;
         }
-        NDList rows = EngineArrays.pieces(x.reshape(side / 2, 2, side / 2, 2, out), 1, 1);
+        NDList rows = EngineArrays.pieces(x.reshape(-1, 2, side / 2, 2, out), 1, 1);
         NDList columns = EngineArrays.pieces(rows.get(0).maximum(rows.get(1)), 3, 1);
         return columns.get(0).maximum(columns.get(1)).reshape(-1, out);
     }
 
-    /** (tokens, N * C) to N times (windows, heads, window * window, C / heads), for so many windows across the image. */
-    private NDList windows(NDArray x, long across, long window) {
-        NDArray all = x.reshape(across, window, across, window, -1, heads, out / heads)
+    /** (tokens, N * C) to N times (count, heads, window * window, C / heads), for so many windows across an image. */
+    private NDList windows(NDArray x, long count, long across, long window) {
+        NDArray all = x.reshape(count / across, window, across, window, -1, heads, out / heads)
                 .transpose(4, 0, 2, 5, 1, 3, 6)
                 .reshape(-1, heads, window * window, out / heads);
-        return EngineArrays.pieces(all, 0, across * across);
+        return EngineArrays.pieces(all, 0, count);
     }
 
     /** Back to (tokens, C). */
-    private NDArray image(NDArray windows, long across, long window) {
-        return windows.reshape(across, across, heads, window, window, out / heads)
+    private NDArray images(NDArray windows, long across, long window) {
+        return windows.reshape(-1, across, heads, window, window, out / heads)
                 .transpose(0, 3, 1, 4, 2, 5)
                 .reshape(-1, out);
     }

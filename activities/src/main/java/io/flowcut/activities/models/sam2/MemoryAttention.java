@@ -37,10 +37,15 @@ final class MemoryAttention extends ConfiguredLayer {
             return angles.cos().stack(angles.sin(), 2);
         }
 
-        /** (tokens, C) to (1, 1, tokens, C). */
+        /** (N * tokens, C) to (N, 1, tokens, C). */
         NDArray apply(NDArray tokens) {
             long count = factors.size(0);
-            return tokens.reshape(count, -1, 2).complex().mul(factors).real().reshape(1, 1, count, -1);
+            long pairs = factors.size(1);
+            return tokens.reshape(-1, count, pairs, 2)
+                    .complex()
+                    .mul(factors)
+                    .real()
+                    .reshape(-1, 1, count, 2 * pairs);
         }
     }
 
@@ -68,13 +73,10 @@ final class MemoryAttention extends ConfiguredLayer {
             NDArray asked = turn.apply(queries.applyToMany(pass, tokens));
             NDArray compared = pass.apart(seen.keys(), (part, x) -> seen.turn().apply(keys.applyToMany(part, x)));
             // Shares add up to 1, so values may be mixed before they are widened, for a quarter of the work.
-            NDArray mixed = Attention.attend(pass, asked, compared, oneHead(seen.values()));
-            return output.applyToMany(
-                    pass, values.applyToMany(pass, mixed.reshape(turn.factors().size(0), -1)));
-        }
-
-        private static NDArray oneHead(NDArray tokens) {
-            return tokens.reshape(1, 1, tokens.size(0), -1);
+            long channels = seen.values().size(1);
+            NDArray mixed =
+                    Attention.attend(pass, asked, compared, seen.values().reshape(asked.size(0), 1, -1, channels));
+            return output.applyToMany(pass, values.applyToMany(pass, mixed.reshape(-1, channels)));
         }
     }
 
@@ -98,28 +100,32 @@ final class MemoryAttention extends ConfiguredLayer {
     }
 
     /**
-     * The coarse image, with the object marked in it.
+     * The coarse images, each with its object marked in it: (N, P, C).
      *
-     * @param values the tokens that are looked at: those of so many whole images first, then those without a place
+     * @param values (N, tokens, channels) that are looked at: those of so many whole images first, then those without a place
      * @param keys the values, and when and where each was seen
      */
     NDArray process(Pass pass, Features image, NDArray keys, NDArray values, int images) {
         int side = image.side();
         NDArray placed = constant(List.of("turns", side), once -> Turn.parts(SineEncoding.turns(once, side, width)));
-        long unplaced = keys.size(0) - images * placed.size(0);
+        long unplaced = keys.size(1) - images * placed.size(0);
         List<NDArray> ofMemory = new ArrayList<>(Collections.nCopies(images, placed));
         ofMemory.add(constant(
                 List.of("unturned", unplaced),
                 once -> Turn.parts(once.manager().zeros(new Shape(unplaced, width / 2)))));
         Turn turn = new Turn(pass.view(placed).complex());
-        Seen seen = new Seen(keys, values, new Turn(pass.concat(ofMemory).complex()));
+        Seen seen = new Seen(
+                keys.reshape(-1, keys.size(2)),
+                values.reshape(-1, values.size(2)),
+                new Turn(pass.concat(ofMemory).complex()));
         NDArray x = image.coarse()
                 .add(constant(
                         List.of("places", side),
-                        once -> EngineArrays.scale(SineEncoding.places(once, side, width), PLACES)));
+                        once -> EngineArrays.scale(SineEncoding.places(once, side, width), PLACES)))
+                .reshape(-1, width);
         for (Block block : blocks) {
             x = pass.apart(x, (part, tokens) -> block.apply(part, tokens, turn, seen));
         }
-        return last.apply(pass, x);
+        return last.apply(pass, x).reshape(image.coarse().getShape());
     }
 }

@@ -35,7 +35,7 @@ final class MemoryEncoder extends ConfiguredLayer {
         super(config);
     }
 
-    /** (1, H, W, C) to (1, H / 2, W / 2, 4 C). */
+    /** (N, H, W, C) to (N, H / 2, W / 2, 4 C). */
     private static final class Halving extends Layer {
         private final Convolution convolution;
         private final LayerNormalization normal;
@@ -51,7 +51,7 @@ final class MemoryEncoder extends ConfiguredLayer {
         }
     }
 
-    /** A block of ConvNeXt (Liu et al. 2022), on (1, H, W, C). */
+    /** A block of ConvNeXt (Liu et al. 2022), on (N, H, W, C). */
     private final class Mixing extends Layer {
         private final int side = size("memory_fuser_kernel_size");
         private final int hidden = size("memory_fuser_intermediate_dim");
@@ -75,8 +75,9 @@ final class MemoryEncoder extends ConfiguredLayer {
     }
 
     /**
-     * @param image (tokens, C)
-     * @param mask (1, H, W, 1) at the size of the image, from 0 to 1
+     * @param image (N, tokens, C)
+     * @param mask (N, H, W, 1) at the size of the images, from 0 to 1
+     * @return (N, tokens, channels of a memory)
      */
     NDArray process(Pass pass, NDArray image, NDArray mask) {
         NDArray scaled = EngineArrays.scale(
@@ -91,6 +92,6 @@ final class MemoryEncoder extends ConfiguredLayer {
         for (Mixing mixing : mixings) {
             x = pass.apart(x, mixing::apply);
         }
-        return projection.apply(pass, x).reshape(image.size(0), -1);
+        return projection.apply(pass, x).reshape(image.size(0), image.size(1), -1);
     }
 }

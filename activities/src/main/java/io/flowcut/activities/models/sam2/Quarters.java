@@ -10,18 +10,18 @@ import ai.djl.ndarray.NDArray;
 final class Quarters {
     private Quarters() {}
 
-    /** (H, W, C) to (H / 2 * W / 2 * 4, C). */
-    static NDArray once(NDArray pixels) {
+    /** So many images, from (N * H, W, C) to (N, H / 2 * W / 2 * 4, C). */
+    static NDArray once(NDArray pixels, long images) {
         return pixels.reshape(pixels.size(0) / 2, 2, pixels.size(1) / 2, 2, -1)
                 .transpose(0, 2, 1, 3, 4)
-                .reshape(-1, pixels.size(2));
+                .reshape(images, -1, pixels.size(2));
     }
 
-    /** (H, W, C) to (H / 4 * W / 4 * 16, C). */
-    static NDArray twice(NDArray pixels) {
+    /** So many images, from (N * H, W, C) to (N, H / 4 * W / 4 * 16, C). */
+    static NDArray twice(NDArray pixels, long images) {
         return pixels.reshape(pixels.size(0) / 4, 2, 2, pixels.size(1) / 4, 2, 2, -1)
                 .transpose(0, 3, 1, 4, 2, 5, 6)
-                .reshape(-1, pixels.size(2));
+                .reshape(images, -1, pixels.size(2));
     }
 
     /** (N, C, tokens * 16), where the tokens are a square of this side, to (N, C, 4 * side * 4 * side) row by row. */

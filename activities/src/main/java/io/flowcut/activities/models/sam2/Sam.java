@@ -33,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -95,7 +96,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
             super(network, tokens, pointer);
         }
 
-        /** (tokens, channels): what lies where, and whether it is the object. */
+        /** (1, tokens, channels): what lies where, and whether it is the object. */
         private NDArray tokens(Pass pass) {
             return view(pass, 0);
         }
@@ -103,6 +104,19 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         /** What the object is as a whole, cut into tokens of the same channels. */
         private NDArray pointer(Pass pass) {
             return view(pass, 1);
+        }
+    }
+
+    /**
+     * An object that is looked for in an image.
+     *
+     * @param shown of the image that says which object is meant
+     * @param recent of the images that it was followed through, the nearest first
+     * @param earlier the pointers of the images before these
+     */
+    public record Query(ImageEmbedding seen, Memory shown, List<Memory> recent, List<float[]> earlier) {
+        private List<Memory> memories() {
+            return Stream.concat(Stream.of(shown), recent.stream()).toList();
         }
     }
 
@@ -155,7 +169,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
 
     /** @param image (1, 3, S, S), normalised already */
     ImageEmbedding see(Tensor image) {
-        return see(pass -> pass.constant(image));
+        return encode(pass -> pass.constant(image)).get(0);
     }
 
     /**
@@ -165,14 +179,19 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
      * @param input how the device is to normalise it
      */
     public ImageEmbedding see(RgbImage image, ModelCard.Input input) {
-        return see(pass -> {
+        return see(List.of(image), input).get(0);
+    }
+
+    /** The same for a batch of images of one size. */
+    public List<ImageEmbedding> see(List<RgbImage> images, ModelCard.Input input) {
+        Shape shape =
+                new Shape(images.size(), images.get(0).height(), images.get(0).width(), 3);
+        return encode(pass -> {
             NDArray mean = constant(input.mean(), once -> once.constant(Floats.toArray(input.mean()), 3));
             NDArray deviation = constant(input.std(), once -> once.constant(Floats.toArray(input.std()), 3));
-            NDArray levels = pass.manager()
-                    .create(
-                            ByteBuffer.wrap(image.pixels()),
-                            new Shape(1, image.height(), image.width(), 3),
-                            DataType.UINT8);
+            ByteBuffer pixels = pass.manager().allocateDirect(Math.toIntExact(shape.size()));
+            images.forEach(image -> pixels.put(image.pixels()));
+            NDArray levels = pass.manager().create(pixels.rewind(), shape, DataType.UINT8);
             return levels.div(EngineArrays.number(pass.manager(), 255))
                     .subi(mean)
                     .divi(deviation)
@@ -180,21 +199,22 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         });
     }
 
-    private ImageEmbedding see(Function<Pass, NDArray> upload) {
+    private List<ImageEmbedding> encode(Function<Pass, NDArray> upload) {
         return compute(pass -> {
-            NDArray image = upload.apply(pass);
-            long side = image.getShape().tail();
+            NDArray images = upload.apply(pass);
+            long count = images.size(0);
+            long side = images.getShape().tail();
             checkArgument(
-                    side % (2 * TOKEN) == 0 && image.getShape().equals(new Shape(1, 3, side, side)),
-                    "an image of the shape %s",
-                    image.getShape());
-            List<NDArray> levels = backbone.process(pass, image);
-            return new ImageEmbedding(
+                    side % (2 * TOKEN) == 0 && images.getShape().equals(new Shape(count, 3, side, side)),
+                    "images of the shape %s",
+                    images.getShape());
+            List<NDArray> levels = backbone.process(pass, images);
+            return ImageEmbedding.each(
                     manager,
                     new Features(
-                            pyramid.level(pass, levels, 2).reshape(-1, width),
-                            Quarters.once(pyramid.level(pass, levels, 1, decoder.middle)),
-                            Quarters.twice(pyramid.level(pass, levels, 0, decoder.fine))));
+                            pyramid.level(pass, levels, 2).reshape(count, -1, width),
+                            Quarters.once(pyramid.level(pass, levels, 1, decoder.middle), count),
+                            Quarters.twice(pyramid.level(pass, levels, 0, decoder.fine), count)));
         });
     }
 
@@ -246,59 +266,78 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
 
     /** Remembers an object as it is in an image. The caller closes the result. */
     public Memory remember(ImageEmbedding seen, Proposal object) {
+        return remember(List.of(seen), List.of(object)).get(0);
+    }
+
+    /** The same for a batch of images of one size, with an object in each. */
+    public List<Memory> remember(List<ImageEmbedding> seen, List<Proposal> objects) {
         return compute(pass -> {
-            long side = 4L * object.side();
+            long count = objects.size();
+            long side = 4L * objects.get(0).side();
             NDList given = EngineArrays.createAll(
                     pass.manager(),
                     List.of(
-                            new Tensor(new long[] {1, 1, side / 4, side / 4}, object.logits()),
-                            new Tensor(new long[] {width / remembered, remembered}, object.pointer())));
-            NDArray mask = Activation.sigmoid(Layers.scale(given.get(0), new Shape(side, side)))
-                    .reshape(1, side, side, 1);
-            NDArray tokens = memories.process(pass, seen.in(pass).coarse(), mask);
-            return new Memory(manager, tokens, given.get(1).duplicate());
+                            new Tensor(
+                                    new long[] {count, 1, side / 4, side / 4},
+                                    joined(objects.stream().map(Proposal::logits))),
+                            new Tensor(
+                                    new long[] {count, width / remembered, remembered},
+                                    joined(objects.stream().map(Proposal::pointer)))));
+            NDArray masks = Activation.sigmoid(Layers.scale(given.get(0), new Shape(side, side)))
+                    .reshape(count, side, side, 1);
+            NDArray tokens = memories.process(pass, ImageEmbedding.coarse(pass, seen), masks);
+            return Streams.zip(
+                            DeviceArrays.items(tokens).stream(),
+                            DeviceArrays.items(given.get(1).duplicate()).stream(),
+                            (own, pointer) -> new Memory(manager, own, pointer))
+                    .toList();
         });
     }
 
-    /**
-     * Where an object most likely is in an image.
-     *
-     * @param shown of the image that says which object is meant
-     * @param recent of the images that it was followed through, the nearest first
-     * @param earlier the pointers of the images before these
-     */
+    /** Where an object most likely is in an image. The parameters are those of a {@link Query}. */
     public Proposal follow(ImageEmbedding seen, Memory shown, List<Memory> recent, List<float[]> earlier) {
-        return compute(pass -> draw(
-                        pass, withMemory(pass, seen.in(pass), shown, recent, earlier), List.of(Prompt.NONE), Masks.BEST)
-                .get(0));
+        return follow(List.of(new Query(seen, shown, recent, earlier))).get(0);
+    }
+
+    /** The same for a batch of queries with images of one size, and with the same numbers of memories and pointers. */
+    public List<Proposal> follow(List<Query> batch) {
+        return compute(pass ->
+                draw(pass, withMemory(pass, batch), Collections.nCopies(batch.size(), Prompt.NONE), Masks.BEST));
     }
 
     private Features withoutMemory(Pass pass, ImageEmbedding seen) {
-        Features image = seen.in(pass);
-        return image.withCoarse(image.coarse().add(pass.exact(noMemory).squeeze(0)));
+        Features image = ImageEmbedding.batch(pass, List.of(seen));
+        return image.withCoarse(image.coarse().add(noMemory.getArray()));
     }
 
-    private Features withMemory(Pass pass, Features image, Memory shown, List<Memory> recent, List<float[]> earlier) {
-        NDList values = new NDList();
+    private Features withMemory(Pass pass, List<Query> batch) {
+        Features images =
+                ImageEmbedding.batch(pass, batch.stream().map(Query::seen).toList());
+        int masks = batch.get(0).memories().size();
+        int earlier = batch.get(0).earlier().size();
+        NDList rows = new NDList();
+        for (Query query : batch) {
+            query.memories().forEach(memory -> rows.add(memory.tokens(pass)));
+            query.memories().forEach(memory -> rows.add(memory.pointer(pass)));
+        }
+        NDArray values = NDArrays.concat(rows, 1).reshape(batch.size(), -1, remembered);
+        if (earlier > 0) {
+            float[] all = joined(batch.stream().flatMap(query -> query.earlier().stream()));
+            values =
+                    values.concat(pass.constant(all, batch.size(), (long) earlier * width / remembered, remembered), 1);
+        }
         NDList marks = new NDList();
-        List<Memory> images = Stream.concat(Stream.of(shown), recent.stream()).toList();
-        for (int age = 0; age < images.size(); age++) {
-            values.add(images.get(age).tokens(pass));
-            marks.add(placesAndAge(image.side(), age));
+        for (int age = 0; age < masks; age++) {
+            marks.add(placesAndAge(images.side(), age));
         }
-        images.forEach(memory -> values.add(memory.pointer(pass)));
-        if (!earlier.isEmpty()) {
-            values.add(pass.constant(
-                    Floats.concat(earlier.toArray(float[][]::new)),
-                    (long) earlier.size() * width / remembered,
-                    remembered));
-        }
-        for (int age = 0; age < images.size() + earlier.size(); age++) {
+        for (int age = 0; age < masks + earlier; age++) {
             marks.add(pointerAge(age));
         }
-        NDArray all = NDArrays.concat(values);
-        NDArray keys = all.add(pass.concat(marks));
-        return image.withCoarse(attention.process(pass, image, keys, all, images.size()));
+        return images.withCoarse(attention.process(pass, images, values.add(pass.concat(marks)), values, masks));
+    }
+
+    private static float[] joined(Stream<float[]> rows) {
+        return Floats.concat(rows.toArray(float[][]::new));
     }
 
     private NDArray placesAndAge(int side, int age) {
@@ -316,7 +355,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
                         .broadcast(width / remembered, remembered));
     }
 
-    /** The proposals of each prompt in turn. The prompts have the same number of points. */
+    /** The proposals of each prompt in turn. The prompts have the same number of points, and share one image or have one each. */
     private List<Proposal> draw(Pass pass, Features image, List<Prompt> asked, Masks wanted) {
         int side = image.side();
         Drawn drawn = decoder.process(

@@ -82,7 +82,12 @@ final class BoxRefinement implements FurtherFrames.Subject {
         if (!shot.given().identified()) {
             tracks.forEach(one -> one.ends().forEach(end -> extend(one, end)));
         }
-        FurtherFrames.segment(List.of(this), keys, () -> segmenter.isSpent(FURTHER));
+        // The crops of one frame are a batch already.
+        FurtherFrames.segment(
+                List.of(this),
+                keys,
+                () -> segmenter.isSpent(FURTHER) ? 0 : 1,
+                gaps -> gaps.forEach(gap -> segment(gap.middle())));
         return tracks.stream().map(this::filled).toList();
     }
 
@@ -122,6 +127,7 @@ final class BoxRefinement implements FurtherFrames.Subject {
                 frame,
                 questions.stream().map(one -> one.mask().box()).toList(),
                 segmenter.isSpent() ? FEWEST_CROPS : MOST_CROPS);
+        segmenter.prepare(views.stream().distinct().toList());
         List<List<Integer>> batches = batches(views);
         List<List<Optional<SamMask>>> answers = Concurrently.map(
                 batches,
@@ -181,11 +187,6 @@ final class BoxRefinement implements FurtherFrames.Subject {
                 .mapToDouble(one -> FurtherFrames.change(one.at(from), one.at(to)))
                 .average()
                 .orElse(0);
-    }
-
-    @Override
-    public void segmentBetween(int from, int frame, int to) {
-        segment(frame);
     }
 
     private Track filled(Refining one) {

@@ -1,7 +1,9 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.math.IntMath;
 import io.flowcut.activities.models.sam2.Prompt;
 import io.flowcut.activities.models.sam2.Proposal;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +42,13 @@ final class Budget implements Segmenter {
         return quality() == SamQuality.FAST && spent.get() >= share * allowed;
     }
 
+    /** How many objects may be followed into new crops until it is spent. */
+    int queriesLeft() {
+        return quality() == SamQuality.FULL
+                ? Integer.MAX_VALUE
+                : IntMath.divide(Math.max(0, allowed - spent.get()), ENCODING + FOLLOWING, RoundingMode.UP);
+    }
+
     private void count(Crop crop, int cost) {
         spent.addAndGet(cost + (encoded.add(crop) ? ENCODING : 0));
     }
@@ -72,8 +81,13 @@ final class Budget implements Segmenter {
     }
 
     @Override
-    public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
-        count(crop, FOLLOWING);
-        return segmenter.follow(crop, seed, recent);
+    public void prepare(List<Crop> crops) {
+        segmenter.prepare(crops);
+    }
+
+    @Override
+    public List<Proposal> follow(List<FollowQuery> queries) {
+        queries.forEach(query -> count(query.crop(), FOLLOWING));
+        return segmenter.follow(queries);
     }
 }

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Does two independent things at once, so that SAM has a second question while the answer to the first is worked on. */
 final class Concurrently {
@@ -19,32 +18,11 @@ final class Concurrently {
 
     private Concurrently() {}
 
-    /** Returns when both have ended, also where one fails: they use what the caller closes next. */
-    static void run(Runnable one, Runnable other) {
-        await(one, CompletableFuture.runAsync(other, OWN_THREAD));
-    }
-
-    /** The same, with the result of the second. */
-    static <T> T beside(Runnable one, Supplier<T> other) {
-        return await(one, CompletableFuture.supplyAsync(other, OWN_THREAD));
-    }
-
-    private static <T> T await(Runnable one, CompletableFuture<T> beside) {
-        try {
-            one.run();
-        } finally {
-            // Its failure is thrown below, unless the first one has its own.
-            beside.exceptionally(failure -> null).join();
-        }
-        try {
-            return beside.join();
-        } catch (CompletionException e) {
-            throw Failures.causeOf(e);
-        }
-    }
-
-    /** What a function makes of each item, in their order. */
+    /** What a function makes of each item, in their order. Returns when both threads have ended, also where one fails: they use what the caller closes next. */
     static <T, R> List<R> map(List<T> items, Function<T, R> function) {
+        if (items.size() <= 1) {
+            return items.stream().map(function).toList();
+        }
         Map<Integer, R> results = new ConcurrentSkipListMap<>();
         AtomicInteger next = new AtomicInteger();
         Runnable work = () -> {
@@ -52,7 +30,18 @@ final class Concurrently {
                 results.put(i, function.apply(items.get(i)));
             }
         };
-        run(work, work);
+        CompletableFuture<Void> beside = CompletableFuture.runAsync(work, OWN_THREAD);
+        try {
+            work.run();
+        } finally {
+            // Its failure is thrown below, unless this thread has its own.
+            beside.exceptionally(failure -> null).join();
+        }
+        try {
+            beside.join();
+        } catch (CompletionException e) {
+            throw Failures.causeOf(e);
+        }
         return List.copyOf(results.values());
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Streams;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
@@ -53,6 +54,12 @@ final class Crops {
     /** A proposal in a crop as a mask of the frame. */
     SamMask mask(Crop crop, Proposal proposal) {
         return SamMask.of(crop, proposal, whole.width(), whole.height());
+    }
+
+    /** What SAM answers to some queries, as masks of their frames. */
+    List<SamMask> masks(Segmenter segmenter, List<FollowQuery> queries) {
+        return Streams.zip(queries.stream().map(FollowQuery::crop), segmenter.follow(queries).stream(), this::mask)
+                .toList();
     }
 
     /** Prepares one crop for several objects of a frame, as far as each of them is still seen closely enough in it. */

@@ -1,11 +1,13 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Streams;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,19 @@ final class DeviceCache<K, V> implements AutoCloseable {
             return value;
         }
 
+        synchronized boolean isEmpty() {
+            return value == null;
+        }
+
+        /** Takes a value, or frees it if another thread was faster. */
+        synchronized void offer(V computed) {
+            if (value == null) {
+                value = computed;
+            } else {
+                free.accept(computed);
+            }
+        }
+
         synchronized void free() {
             if (value != null) {
                 free.accept(value);
@@ -47,9 +62,26 @@ final class DeviceCache<K, V> implements AutoCloseable {
         private final List<Slot> held = new ArrayList<>();
 
         V get(K key, Supplier<V> compute) {
+            return slot(key).get(compute);
+        }
+
+        /** @param compute gives the values of all keys that are missing */
+        List<V> getAll(List<K> keys, Function<List<K>, List<V>> compute) {
+            List<K> missing =
+                    keys.stream().distinct().filter(key -> slot(key).isEmpty()).toList();
+            // A batch is computed without locks, since two threads could take those in opposite orders.
+            if (missing.size() > 1) {
+                Streams.forEachPair(missing.stream().map(this::slot), compute.apply(missing).stream(), Slot::offer);
+            }
+            return keys.stream()
+                    .map(key -> get(key, () -> compute.apply(List.of(key)).get(0)))
+                    .toList();
+        }
+
+        private Slot slot(K key) {
             Slot slot = hold(key);
             held.add(slot);
-            return slot.get(compute);
+            return slot;
         }
 
         @Override

@@ -3,12 +3,14 @@ package io.flowcut.activities.segment.sam;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Rle;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /** Spends what is left of a budget on frames between the key frames, first where interpolation would lose most. */
 final class FurtherFrames {
@@ -19,33 +21,50 @@ final class FurtherFrames {
     interface Subject {
         /** How much it changes between two frames in which it was segmented, from 0 to 1. */
         double change(int from, int to);
-
-        void segmentBetween(int from, int frame, int to);
     }
 
-    private record Gap(Subject subject, int from, int to, double gain) {
-        static Gap of(Subject subject, int from, int to) {
-            return new Gap(subject, from, to, to - from < 2 ? 0 : (to - from - 1) * subject.change(from, to));
+    /** The frames between two in which a subject was segmented. */
+    record Gap<S extends Subject>(S subject, int from, int to, double gain) {
+        private static <S extends Subject> Gap<S> of(S subject, int from, int to) {
+            return new Gap<>(subject, from, to, to - from < 2 ? 0 : (to - from - 1) * subject.change(from, to));
+        }
+
+        int middle() {
+            return (from + to) / 2;
         }
     }
 
     private FurtherFrames() {}
 
-    static void segment(List<? extends Subject> subjects, NavigableSet<Integer> keyFrames, BooleanSupplier spent) {
-        PriorityQueue<Gap> gaps =
-                new PriorityQueue<>(Comparator.comparingDouble(Gap::gain).reversed());
+    /**
+     * @param together how many gaps the next round may have; 0 when the budget is spent
+     * @param segment segments each subject in the middle of its gap
+     */
+    static <S extends Subject> void segment(
+            List<S> subjects, NavigableSet<Integer> keyFrames, IntSupplier together, Consumer<List<Gap<S>>> segment) {
+        PriorityQueue<Gap<S>> gaps = new PriorityQueue<>(
+                Comparator.<Gap<S>>comparingDouble(Gap::gain).reversed());
         int[] keys = Ints.toArray(keyFrames);
-        for (Subject subject : subjects) {
+        for (S subject : subjects) {
             for (int i = 1; i < keys.length; i++) {
                 gaps.add(Gap.of(subject, keys[i - 1], keys[i]));
             }
         }
-        while (!gaps.isEmpty() && gaps.element().gain() >= LEAST_GAIN && !spent.getAsBoolean()) {
-            Gap gap = gaps.remove();
-            int middle = (gap.from() + gap.to()) / 2;
-            gap.subject().segmentBetween(gap.from(), middle, gap.to());
-            gaps.add(Gap.of(gap.subject(), gap.from(), middle));
-            gaps.add(Gap.of(gap.subject(), middle, gap.to()));
+        while (true) {
+            List<Gap<S>> round = new ArrayList<>();
+            while (round.size() < together.getAsInt()
+                    && !gaps.isEmpty()
+                    && gaps.element().gain() >= LEAST_GAIN) {
+                round.add(gaps.remove());
+            }
+            if (round.isEmpty()) {
+                return;
+            }
+            segment.accept(round);
+            for (Gap<S> gap : round) {
+                gaps.add(Gap.of(gap.subject(), gap.from(), gap.middle()));
+                gaps.add(Gap.of(gap.subject(), gap.middle(), gap.to()));
+            }
         }
     }
 

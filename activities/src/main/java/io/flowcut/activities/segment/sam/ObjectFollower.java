@@ -1,9 +1,13 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Streams;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -78,31 +82,64 @@ final class ObjectFollower {
     }
 
     /**
-     * Looks for it in a frame, and again in a better crop where it is not as it was expected.
+     * An object that is looked for in a frame.
      *
      * @param prompt where else it may be
      */
-    SamMask find(int frame, Optional<Box> prompt) {
-        Crop crop = Stream.concat(expected().stream(), prompt.stream())
-                .reduce(Box::with)
-                .map(box -> crops.of(frame, box))
-                .orElseGet(() -> crops.whole(frame));
-        SamMask first = in(crop, memory);
-        if (first.isSeen() && crops.showsWell(crop, first.mask().box())) {
-            return first;
+    record Search(ObjectFollower follower, int frame, Optional<Box> prompt) {
+        private FollowQuery query() {
+            return follower.query(Stream.concat(follower.expected().stream(), prompt.stream())
+                    .reduce(Box::with)
+                    .map(box -> follower.crops.of(frame, box))
+                    .orElseGet(() -> follower.crops.whole(frame)));
         }
-        Crop better = first.isSeen() ? crops.of(frame, first.mask().box()) : crops.whole(frame);
-        SamMask second = better.equals(crop) ? first : in(better, memory);
-        return second.isSeen() ? second : first;
+    }
+
+    /** Looks for it in a frame, as {@link #findAll} does. */
+    SamMask find(int frame, Optional<Box> prompt) {
+        return findAll(List.of(new Search(this, frame, prompt))).get(0);
     }
 
     /**
-     * The object in one crop.
+     * Looks for objects, and again in a better crop for those that are not as they were expected.
      *
-     * @param near its masks in frames close by, the nearest first
+     * @param searches of followers that share their segmenter and their crops
      */
-    SamMask in(Crop crop, List<SamMask> near) {
-        return crops.mask(crop, segmenter.follow(crop, seed, near));
+    static List<SamMask> findAll(List<Search> searches) {
+        if (searches.isEmpty()) {
+            return List.of();
+        }
+        Segmenter segmenter = searches.get(0).follower().segmenter;
+        Crops crops = searches.get(0).follower().crops;
+        List<SamMask> found = new ArrayList<>(
+                crops.masks(segmenter, searches.stream().map(Search::query).toList()));
+        Map<Integer, FollowQuery> again = new TreeMap<>();
+        for (int i = 0; i < searches.size(); i++) {
+            Crop better = betterCrop(crops, found.get(i));
+            if (!better.equals(found.get(i).crop())) {
+                again.put(i, searches.get(i).follower().query(better));
+            }
+        }
+        Streams.forEachPair(
+                again.keySet().stream(), crops.masks(segmenter, List.copyOf(again.values())).stream(), (i, second) -> {
+                    if (second.isSeen()) {
+                        found.set(i, second);
+                    }
+                });
+        return found;
+    }
+
+    /** The mask's own crop where that is good. */
+    private static Crop betterCrop(Crops crops, SamMask found) {
+        if (!found.isSeen()) {
+            return crops.whole(found.frame());
+        }
+        Box box = found.mask().box();
+        return crops.showsWell(found.crop(), box) ? found.crop() : crops.of(found.frame(), box);
+    }
+
+    private FollowQuery query(Crop crop) {
+        return new FollowQuery(crop, seed, memory);
     }
 
     /** @param found empty where it was not seen */

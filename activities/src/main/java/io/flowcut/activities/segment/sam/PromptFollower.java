@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Streams;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -135,11 +136,14 @@ public final class PromptFollower implements AutoCloseable {
         share(
                 frame,
                 some.values().stream().flatMap(one -> one.expected().stream()).toList());
+        List<SamMask> masks = ObjectFollower.findAll(some.values().stream()
+                .map(follower -> new ObjectFollower.Search(follower, frame, Optional.empty()))
+                .toList());
         List<Sighting> sightings = new ArrayList<>();
-        some.forEach((number, follower) -> {
-            SamMask found = follower.find(frame, Optional.empty());
+        Streams.forEachPair(some.entrySet().stream(), masks.stream(), (object, found) -> {
+            ObjectFollower follower = object.getValue();
             double steadiness = follower.expected().isEmpty() ? 0 : found.mask().iou(follower.recent());
-            sightings.add(new Sighting(number, follower, found, steadiness));
+            sightings.add(new Sighting(object.getKey(), follower, found, steadiness));
         });
         // SAM takes a neighbour for an object that is hidden. The one that has changed least is the true one.
         sightings.sort(Comparator.comparingDouble(Sighting::steadiness).reversed());

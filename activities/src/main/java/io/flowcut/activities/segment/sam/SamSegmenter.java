@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
@@ -21,6 +22,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Puts the questions about a shot to SAM 2.1. Thread-safe. */
 final class SamSegmenter implements Segmenter, AutoCloseable {
@@ -34,11 +37,19 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     private static final long BYTES_PER_PROMPT = 128 << 20;
 
     private static final int LARGEST_BATCH = 32;
+
+    /** The most crops that go through the network together. */
+    static final int MOST_CROPS = 8;
+
+    /** The network's arrays for each pixel of such a crop. */
+    private static final long WORKING_BYTES_PER_PIXEL = 600;
+
     /** The share of a GPU's free memory that the crops of a shot may take, where that is more than they get on a CPU. */
     private static final double GPU_SHARE = 0.05;
 
     private final Model<Sam> model;
     private final BatchSize batch;
+    private final BatchSize cropBatch;
     private final SamQuality quality;
     private final IntFunction<RgbImage> frames;
     private final Runnable alive;
@@ -49,6 +60,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     /**
      * @param model stays open
      * @param input the height and width at which it sees crops
+     * @param frames is called by one thread at a time
      * @param bytes for the crops that are kept as SAM sees them
      * @param alive run before each question; may throw to end the work
      */
@@ -65,6 +77,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
         this.alive = alive;
         side = model.run("loading", input);
         batch = promptBatch(model);
+        cropBatch = model.network().gpuBatch("crops", WORKING_BYTES_PER_PIXEL * side * side, MOST_CROPS);
         ComputeDevice device = model.network().device();
         long room = device.isGpu() ? Math.max(bytes, (long) (GPU_SHARE * device.freeMemory())) : bytes;
         seen = new DeviceCache<>(room / (BYTES_PER_PIXEL * side * side), ImageEmbedding::close);
@@ -102,44 +115,94 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
 
     @Override
     public List<List<Proposal>> proposeAll(Crop crop, List<Prompt> prompts) {
-        Map<Prompt, List<Proposal>> answers = new HashMap<>();
-        for (List<Prompt> alike : prompts.stream()
-                .collect(Collectors.groupingBy(prompt -> prompt.labels().length))
-                .values()) {
-            List<List<Proposal>> found =
-                    batch.run(alike, slice -> ask(crop, (sam, image) -> sam.propose(image, slice)));
-            Streams.forEachPair(alike.stream(), found.stream(), answers::put);
-        }
-        return prompts.stream().map(answers::get).toList();
+        return inGroups(
+                prompts,
+                prompt -> prompt.labels().length,
+                alike -> batch.run(
+                        alike, slice -> ask(List.of(crop), (sam, images) -> sam.propose(images.get(0), slice))));
     }
 
     @Override
-    public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
-        try (var held = memories.use()) {
-            Function<SamMask, Memory> memory = mask ->
-                    held.get(mask, () -> ask(mask.crop(), (sam, image) -> sam.remember(image, mask.proposal())));
-            Memory shown = memory.apply(seed);
-            List<SamMask> others =
-                    recent.stream().filter(one -> !one.equals(seed)).toList();
-            List<Memory> near =
-                    others.stream().limit(Sam.REMEMBERED_MASKS).map(memory).toList();
-            List<float[]> earlier = others.stream()
-                    .skip(near.size())
-                    .map(one -> one.proposal().pointer())
-                    .toList();
-            return ask(crop, (sam, image) -> sam.follow(image, shown, near, earlier));
+    public void prepare(List<Crop> crops) {
+        if (cropBatch.size() > 1) {
+            try (var held = seen.use()) {
+                cropBatch.run(crops, slice -> held.getAll(slice, this::encode));
+            }
         }
     }
 
-    private <T> T ask(Crop crop, BiFunction<Sam, ImageEmbedding, T> question) {
+    @Override
+    public List<Proposal> follow(List<FollowQuery> queries) {
+        if (cropBatch.size() == 1) {
+            return Concurrently.map(
+                    queries, query -> followAlike(List.of(query)).get(0));
+        }
+        prepare(queries.stream().map(FollowQuery::crop).toList());
+        return inGroups(queries, query -> query.recent().size(), alike -> cropBatch.run(alike, this::followAlike));
+    }
+
+    /** @param queries with the same number of recent masks */
+    private List<Proposal> followAlike(List<FollowQuery> queries) {
+        try (var held = memories.use()) {
+            List<SamMask> masks = queries.stream()
+                    .flatMap(query -> Stream.concat(
+                            Stream.of(query.seed()), query.recent().stream().limit(Sam.REMEMBERED_MASKS)))
+                    .toList();
+            List<List<Memory>> remembered = Lists.partition(
+                    cropBatch.run(masks, slice -> held.getAll(slice, this::remember)), masks.size() / queries.size());
+            return ask(
+                    queries.stream().map(FollowQuery::crop).toList(),
+                    (sam, images) -> sam.follow(IntStream.range(0, queries.size())
+                            .mapToObj(i -> toSam(queries.get(i), images.get(i), remembered.get(i)))
+                            .toList()));
+        }
+    }
+
+    /** @param remembered the seed, and then the first of the recent masks. Of the others, SAM gets only the pointers */
+    private static Sam.Query toSam(FollowQuery query, ImageEmbedding image, List<Memory> remembered) {
+        List<Memory> near = remembered.subList(1, remembered.size());
+        List<float[]> earlier = query.recent().stream()
+                .skip(near.size())
+                .map(mask -> mask.proposal().pointer())
+                .toList();
+        return new Sam.Query(image, remembered.get(0), near, earlier);
+    }
+
+    private List<Memory> remember(List<SamMask> masks) {
+        return ask(
+                masks.stream().map(SamMask::crop).toList(),
+                (sam, images) -> sam.remember(
+                        images, masks.stream().map(SamMask::proposal).toList()));
+    }
+
+    private <T> T ask(List<Crop> crops, BiFunction<Sam, List<ImageEmbedding>, T> question) {
         alive.run();
         try (var held = seen.use()) {
-            ImageEmbedding image = held.get(crop, () -> {
-                RgbImage input = stretched(frames.apply(crop.frame()).cut(crop.box()), side);
-                return model.run("an image", sam -> sam.see(input, model.card().input()));
-            });
-            return model.run("an image", sam -> question.apply(sam, image));
+            List<ImageEmbedding> images = held.getAll(crops, this::encode);
+            return model.run("an image", sam -> question.apply(sam, images));
         }
+    }
+
+    private List<ImageEmbedding> encode(List<Crop> crops) {
+        List<RgbImage> inputs = crops.stream()
+                .map(crop -> stretched(frame(crop.frame()).cut(crop.box()), side))
+                .toList();
+        return model.run("an image", sam -> sam.see(inputs, model.card().input()));
+    }
+
+    private synchronized RgbImage frame(int number) {
+        return frames.apply(number);
+    }
+
+    /** The answers to questions in their order, of which only those with the same shape can be asked together. */
+    private static <Q, A> List<A> inGroups(
+            List<Q> questions, Function<Q, Integer> shape, Function<List<Q>, List<A>> ask) {
+        Map<Q, A> answers = new HashMap<>();
+        for (List<Q> alike :
+                questions.stream().collect(Collectors.groupingBy(shape)).values()) {
+            Streams.forEachPair(alike.stream(), ask.apply(alike).stream(), answers::put);
+        }
+        return questions.stream().map(answers::get).toList();
     }
 
     /** An image as SAM takes it, stretched to a square. */

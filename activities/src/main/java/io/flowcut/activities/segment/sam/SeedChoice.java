@@ -8,6 +8,7 @@ import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -45,6 +46,7 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
      */
     Optional<SamMask> process(PromptTrack prompt, IntFunction<Rle> foreground, List<TrackedObject> others) {
         List<TrackMask> sample = frames(prompt.masks().values(), others.isEmpty() ? PROBES : FEWER_PROBES);
+        segmenter.prepare(sample.stream().map(this::crop).toList());
         if (prompt.whole().values().stream().noneMatch(mask -> Shot.isLarge(mask.mask()))) {
             return inBoxes(sample, others);
         }
@@ -55,13 +57,15 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
             vote.winner().ifPresent(won -> winners.add(new Seed(crops.mask(probe.crop(), won), vote.support(won))));
         }
         // Tracking takes most of the time, so only the better half of the winners is compared.
-        return winners.stream()
+        List<SamMask> candidates = winners.stream()
                 .filter(winner -> winner.support() >= LEAST_OWN_SUPPORT
                         && winner.predicted().isSeen()
                         && TrackedObject.taken(winner.predicted(), others) <= MOST_TAKEN)
                 .sorted(Comparator.comparingDouble(Seed::support).reversed())
                 .limit((probes.size() + 1) / 2)
-                .map(winner -> new Seed(winner.predicted(), support(winner.predicted(), probes)))
+                .map(Seed::predicted)
+                .toList();
+        return withSupport(candidates, probes).stream()
                 .max(Comparator.comparingDouble(Seed::support))
                 .filter(seed -> seed.support() >= LEAST_SUPPORT)
                 .map(Seed::predicted);
@@ -71,11 +75,7 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
     private Optional<SamMask> inBoxes(List<TrackMask> sample, List<TrackedObject> others) {
         return Concurrently.map(
                         sample,
-                        rough -> BoxPrompts.segment(
-                                        segmenter,
-                                        crops,
-                                        crops.of(rough.frame(), rough.mask().box()),
-                                        List.of(rough.mask()))
+                        rough -> BoxPrompts.segment(segmenter, crops, crop(rough), List.of(rough.mask()))
                                 .get(0)
                                 .map(found -> new Seed(
                                         found,
@@ -99,8 +99,12 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
                 .toList();
     }
 
+    private Crop crop(TrackMask prompt) {
+        return crops.of(prompt.frame(), prompt.mask().box());
+    }
+
     private Probe probe(TrackMask prompt, Rle foreground) {
-        Crop crop = crops.of(prompt.frame(), prompt.mask().box());
+        Crop crop = crop(prompt);
         Rle mask = crop.cut(prompt.mask(), segmenter.logits());
         ProposalVote vote = new ProposalVote(mask, crop.cut(foreground, segmenter.logits()));
         List<MaskPrompts.Weighted> prompts = MaskPrompts.of(mask.decode());
@@ -110,13 +114,24 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
         return new Probe(crop, vote);
     }
 
-    private double support(SamMask seed, List<Probe> probes) {
-        List<Double> supports = Concurrently.map(probes, probe -> {
-            Proposal found = probe.crop().equals(seed.crop())
-                    ? seed.proposal()
-                    : segmenter.follow(probe.crop(), seed, List.of());
-            return found.presence() > 0 ? found.score() * probe.vote().support(found) : 0;
-        });
-        return supports.stream().reduce(0.0, Double::sum) / probes.size();
+    /** Tracks each candidate into the frames of the other probes. */
+    private List<Seed> withSupport(List<SamMask> candidates, List<Probe> probes) {
+        List<FollowQuery> queries = candidates.stream()
+                .flatMap(seed -> probes.stream()
+                        .map(Probe::crop)
+                        .filter(crop -> !crop.equals(seed.crop()))
+                        .map(crop -> new FollowQuery(crop, seed, List.of())))
+                .toList();
+        Iterator<Proposal> answers = segmenter.follow(queries).iterator();
+        List<Seed> seeds = new ArrayList<>();
+        for (SamMask seed : candidates) {
+            double sum = 0;
+            for (Probe probe : probes) {
+                Proposal found = probe.crop().equals(seed.crop()) ? seed.proposal() : answers.next();
+                sum += found.presence() > 0 ? found.score() * probe.vote().support(found) : 0;
+            }
+            seeds.add(new Seed(seed, sum / probes.size()));
+        }
+        return seeds;
     }
 }

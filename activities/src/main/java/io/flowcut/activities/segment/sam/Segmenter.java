@@ -26,11 +26,9 @@ interface Segmenter {
         return 1;
     }
 
-    /**
-     * The same object in another crop.
-     *
-     * @param seed says which object is meant
-     * @param recent the object in frames close by, the nearest first
-     */
-    Proposal follow(Crop crop, SamMask seed, List<SamMask> recent);
+    /** Says that these crops will be asked about next, so that a GPU can encode them together. */
+    default void prepare(List<Crop> crops) {}
+
+    /** The objects of queries that do not depend on each other, which a GPU takes together. */
+    List<Proposal> follow(List<FollowQuery> queries);
 }

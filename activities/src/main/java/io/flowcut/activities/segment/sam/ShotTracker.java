@@ -1,16 +1,22 @@
 package io.flowcut.activities.segment.sam;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.segment.sam.FurtherFrames.Gap;
+import io.flowcut.activities.segment.sam.ObjectFollower.Search;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -52,7 +58,9 @@ final class ShotTracker {
     List<TrackedObject> process(List<Track> tracks) {
         tracks.forEach(track -> prompts.add(PromptTrack.of(track, keys, shot)));
         List<TrackedObject> found = inKeyFrames();
-        FurtherFrames.segment(found.stream().map(Between::new).toList(), keys, segmenter::isSpent);
+        // A CPU has the same rounds as a GPU, so that both segment the same frames.
+        FurtherFrames.segment(
+                found, keys, () -> Math.min(SamSegmenter.MOST_CROPS, segmenter.queriesLeft()), this::segmentBetween);
         return found;
     }
 
@@ -80,10 +88,7 @@ final class ShotTracker {
                 // The crop was chosen for the prompt, which may be a small piece of the object.
                 object.add(follower(object).find(first.frame(), Optional.empty()));
             }
-            // The two directions share no frame, so neither sees what the other one does.
-            Concurrently.run(
-                    () -> follow(object, keys.tailSet(first.frame(), false)),
-                    () -> follow(object, keys.headSet(first.frame(), false).descendingSet()));
+            follow(object);
             double score = score(object);
             if (!object.isPartOf(found)
                     && score >= MatchingConfig.DEFAULT.minTrackScore()
@@ -115,47 +120,53 @@ final class ShotTracker {
         return ObjectFollower.ofFound(segmenter, crops, object.seed());
     }
 
-    private void follow(TrackedObject object, Set<Integer> frames) {
-        ObjectFollower follower = follower(object);
-        for (int frame : frames) {
-            List<Rle> unexplained = masks(frame);
-            if (follower.isLostFor(PATIENCE) && unexplained.isEmpty()) {
-                continue;
-            }
-            SamMask found = follower.find(frame, object.prompt().at(frame).map(Rle::box));
-            // When an object has left, SAM takes anything similar for it. So it comes back only where a prompt is.
-            boolean believed = found.isSeen()
-                    && (!follower.isLostFor(1)
-                            || unexplained.stream().anyMatch(mask -> Rle.intersection(mask, found.mask()) > 0));
-            follower.take(believed ? Optional.of(found) : Optional.empty());
-            object.add(believed ? found : found.unseen());
+    /** Follows an object from its seed through the key frames. The two directions share no frame, so SAM gets a query of each at a time. */
+    private void follow(TrackedObject object) {
+        int seed = object.seed().frame();
+        Map<ObjectFollower, Iterator<Integer>> directions = ImmutableMap.of(
+                follower(object), keys.tailSet(seed, false).iterator(),
+                follower(object), keys.headSet(seed, false).descendingIterator());
+        while (directions.values().stream().anyMatch(Iterator::hasNext)) {
+            List<Search> searches = new ArrayList<>();
+            directions.forEach((follower, frames) -> Iterators.tryFind(
+                            frames,
+                            frame -> !follower.isLostFor(PATIENCE)
+                                    || !masks(frame).isEmpty())
+                    .toJavaUtil()
+                    .ifPresent(frame -> searches.add(new Search(
+                            follower, frame, object.prompt().at(frame).map(Rle::box)))));
+            Streams.forEachPair(
+                    searches.stream(),
+                    ObjectFollower.findAll(searches).stream(),
+                    (search, found) -> take(object, search.follower(), found));
         }
     }
 
-    /** An object between its key frames, where SAM remembers its reliable masks on both sides. */
-    private final class Between implements FurtherFrames.Subject {
-        private final TrackedObject object;
+    private void take(TrackedObject object, ObjectFollower follower, SamMask found) {
+        // When an object has left, SAM takes anything similar for it. So it comes back only where a prompt is.
+        boolean believed = found.isSeen()
+                && (!follower.isLostFor(1)
+                        || masks(found.frame()).stream().anyMatch(mask -> Rle.intersection(mask, found.mask()) > 0));
+        follower.take(believed ? Optional.of(found) : Optional.empty());
+        object.add(believed ? found : found.unseen());
+    }
 
-        Between(TrackedObject object) {
-            this.object = object;
-        }
+    private void segmentBetween(List<Gap<TrackedObject>> gaps) {
+        List<SamMask> found =
+                crops.masks(segmenter, gaps.stream().map(this::query).toList());
+        Streams.forEachPair(gaps.stream().map(Gap::subject), found.stream(), TrackedObject::add);
+    }
 
-        @Override
-        public double change(int from, int to) {
-            return FurtherFrames.change(
-                    object.at(from).map(SamMask::mask), object.at(to).map(SamMask::mask));
-        }
-
-        @Override
-        public void segmentBetween(int from, int frame, int to) {
-            List<SamMask> around = Stream.concat(object.at(from).stream(), object.at(to).stream())
-                    .toList();
-            Box expected =
-                    Rle.union(around.stream().map(SamMask::mask).toList()).box();
-            List<SamMask> remembered =
-                    around.stream().filter(SamMask::isReliable).toList();
-            object.add(follower(object).in(crops.of(frame, expected), remembered));
-        }
+    /** Asks for an object between its key frames, where SAM remembers its reliable masks on both sides. */
+    private FollowQuery query(Gap<TrackedObject> gap) {
+        TrackedObject object = gap.subject();
+        List<SamMask> around = Stream.concat(object.at(gap.from()).stream(), object.at(gap.to()).stream())
+                .toList();
+        Box expected = Rle.union(around.stream().map(SamMask::mask).toList()).box();
+        return new FollowQuery(
+                crops.of(gap.middle(), expected),
+                object.seed(),
+                around.stream().filter(SamMask::isReliable).toList());
     }
 
     /**

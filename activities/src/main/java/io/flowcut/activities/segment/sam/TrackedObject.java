@@ -14,7 +14,8 @@ import java.util.stream.DoubleStream;
  * @param seed the mask that says which object it is
  * @param score of each of its masks; 0 while it is followed
  */
-record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, SamMask> masks, double score) {
+record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, SamMask> masks, double score)
+        implements FurtherFrames.Subject {
     TrackedObject(PromptTrack prompt, SamMask seed) {
         this(prompt, seed, new ConcurrentSkipListMap<>(Map.of(seed.frame(), seed)), 0);
     }
@@ -27,6 +28,11 @@ record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, Sam
     /** Its mask in a frame where SAM saw it. */
     Optional<SamMask> at(int frame) {
         return Optional.ofNullable(masks.get(frame)).filter(SamMask::isSeen);
+    }
+
+    @Override
+    public double change(int from, int to) {
+        return FurtherFrames.change(at(from).map(SamMask::mask), at(to).map(SamMask::mask));
     }
 
     /** All masks that show it. */

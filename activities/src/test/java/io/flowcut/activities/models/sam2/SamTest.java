@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import ai.djl.Device;
 import ai.djl.ndarray.types.DataType;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.layers.Pass;
 import io.flowcut.activities.models.layers.Tensor;
@@ -13,15 +14,20 @@ import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.sam2.Sam.Memory;
+import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +144,43 @@ class SamTest {
                 "followed",
                 Tensor.argmax(expected("followed.scores"), 0, 3),
                 sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL)), List.of()));
+    }
+
+    @Test
+    void imagesMemoriesAndQueriesInBatchesGiveWhatTheyGiveAlone() {
+        ModelCard.Input input =
+                new ModelCard.Input(ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD, 1, Optional.empty());
+        Random random = new Random(1);
+        List<RgbImage> images = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            byte[] pixels = new byte[3 * SIDE * SIDE];
+            random.nextBytes(pixels);
+            images.add(new RgbImage(SIDE, SIDE, pixels));
+        }
+        List<Proposal> objects = sam.propose(picture, POINT);
+        Memory shown = memory(BOX);
+
+        List<ImageEmbedding> seen = sam.see(images, input);
+        List<Memory> memories = sam.remember(seen, objects);
+        List<Proposal> together = sam.follow(IntStream.range(0, 3)
+                .mapToObj(i -> new Sam.Query(
+                        seen.get(i),
+                        shown,
+                        List.of(memories.get(i)),
+                        List.of(objects.get(i).pointer())))
+                .toList());
+
+        assertThat(together.get(0).logits()).isNotEqualTo(together.get(1).logits());
+        for (int i = 0; i < 3; i++) {
+            ImageEmbedding image = sam.see(images.get(i), input);
+            Proposal alone = sam.follow(
+                    image,
+                    shown,
+                    List.of(sam.remember(image, objects.get(i))),
+                    List.of(objects.get(i).pointer()));
+            assertThat(together.get(i).logits()).containsExactly(alone.logits(), within(1e-4f));
+            assertThat(together.get(i).pointer()).containsExactly(alone.pointer(), within(1e-4f));
+        }
     }
 
     @Test

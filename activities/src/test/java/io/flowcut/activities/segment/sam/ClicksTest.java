@@ -40,8 +40,10 @@ class ClicksTest {
         }
 
         @Override
-        public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
-            return proposal(seen.test(crop.frame()) ? HORSE : HORSE.without(HORSE), 1);
+        public List<Proposal> follow(List<FollowQuery> queries) {
+            return queries.stream()
+                    .map(query -> proposal(seen.test(query.crop().frame()) ? HORSE : HORSE.without(HORSE), 1))
+                    .toList();
         }
     }
 

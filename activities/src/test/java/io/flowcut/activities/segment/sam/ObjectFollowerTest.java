@@ -30,7 +30,13 @@ class ObjectFollowerTest {
         }
 
         @Override
-        public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
+        public List<Proposal> follow(List<FollowQuery> queries) {
+            return queries.stream()
+                    .map(query -> follow(query.crop(), query.recent()))
+                    .toList();
+        }
+
+        private Proposal follow(Crop crop, List<SamMask> recent) {
             remembered.put(crop.frame(), recent.stream().map(SamMask::frame).toList());
             return Rectangles.proposal(crop.cut(OBJECT, logits()), crop.frame() % 5 == 0 ? 0.2f : 0.9f);
         }

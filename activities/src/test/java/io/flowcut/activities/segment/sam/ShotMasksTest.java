@@ -67,7 +67,13 @@ class ShotMasksTest {
         }
 
         @Override
-        public Proposal follow(Crop crop, SamMask seed, List<SamMask> recent) {
+        public List<Proposal> follow(List<FollowQuery> queries) {
+            return queries.stream()
+                    .map(query -> follow(query.crop(), query.seed()))
+                    .toList();
+        }
+
+        private Proposal follow(Crop crop, SamMask seed) {
             looked.add(crop.frame());
             IntFunction<Rle> meant = Collections.max(
                     objects,
