@@ -41,7 +41,7 @@ final class TrackMotion {
     private final List<DoubleSummaryStatistics> objectness = new ArrayList<>();
 
     /**
-     * @param departure as {@link RigidScene#departure} has it; empty where the flow could not follow the track or its background
+     * @param departure as {@link RigidScene#departure} has it; empty where the flow could not follow the track or its background, or the shot is too short
      * @param objectness the mean under its masks; empty where none of their frames has any
      */
     record Measured(Track track, OptionalDouble departure, OptionalDouble objectness) {}
@@ -67,12 +67,14 @@ final class TrackMotion {
     List<Measured> process(VideoRecords records, List<Integer> shots, Runnable alive) {
         for (int i = 0; i < shots.size(); i++) {
             FrameRange shot = PartWriter.shot(shots, i, view.frames());
+            // In a shorter shot, even a true object departs too little.
+            boolean tells = shot.size() > FlowWindow.SPAN;
             List<FlowPair> ahead = new ArrayList<>();
             for (int frame = shot.first(); frame < shot.end(); frame++) {
                 while (ahead.size() <= FlowWindow.SPAN && frame + ahead.size() < shot.end()) {
                     ahead.add(records.flow());
                 }
-                add(frame, records.tokens(), ahead);
+                add(frame, records.tokens(), tells ? ahead : List.of());
                 ahead.remove(0);
                 alive.run();
             }
@@ -80,6 +82,7 @@ final class TrackMotion {
         return IntStream.range(0, tracks.size()).mapToObj(this::measured).toList();
     }
 
+    /** @param ahead the flow from this frame on; empty where it tells nothing */
     private void add(int frame, FrameTokens tokens, List<FlowPair> ahead) {
         List<Seen<Track>> here = masks.at(view.place(frame));
         if (tokens.objectness().length > 0) {
