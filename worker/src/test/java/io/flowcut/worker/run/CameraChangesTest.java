@@ -10,6 +10,7 @@ import io.flowcut.activities.video.FrameSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,10 @@ class CameraChangesTest {
             }
             Pictures.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
+        return label(clip, options);
+    }
+
+    private JsonNode label(Path clip, String... options) throws IOException {
         Outputs.Run run = Outputs.label(clip, folder.resolve("out"), options);
         assertThat(run.exitCode()).as(run.err()).isZero();
         return new ObjectMapper()
@@ -62,6 +67,16 @@ class CameraChangesTest {
         assertThat(video.get("segments").asInt()).isZero();
         assertThat(video.get("doubts")).isEmpty();
         assertThat(video.get("warnings").toString()).contains("nothing moves", "--detector");
+    }
+
+    @Test
+    void aShotThatIsTooShortToShowARigidSceneKeepsItsTracks() throws IOException {
+        Path clips = folder.resolve("clips");
+        Outputs.run(List.of("generate", "--clips=1", "--seed=5", "--frames=6", "--size=96x64", "--out=" + clips));
+
+        JsonNode video = label(clips.resolve("frames/seed5-00000"));
+
+        assertThat(video.get("tracks").asInt()).isPositive();
     }
 
     @ParameterizedTest
