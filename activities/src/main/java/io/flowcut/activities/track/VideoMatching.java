@@ -70,7 +70,7 @@ public record VideoMatching(ArtifactStore store) {
             MatchingConfig config,
             TrackingRules rules,
             StepProgress progress) {
-        String key = key(video, sources.masks(), config, rules).hex();
+        String key = key(video, sources, shots, config, rules).hex();
         Supplier<VideoMotion> motions =
                 () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
         return stored(video, key, () -> {
@@ -93,14 +93,24 @@ public record VideoMatching(ArtifactStore store) {
         });
     }
 
-    public static StepKey key(VideoInfo video, List<Chunk> masks, MatchingConfig config, TrackingRules rules) {
-        Sha256 digest = new Sha256();
-        masks.forEach(chunk -> digest.text(chunk.key().hex()));
-        return StepKey.of(STEP, VERSION)
-                .input(digest.hex() + rules.identity())
+    public static StepKey key(
+            VideoInfo video, Sources sources, List<Integer> shots, MatchingConfig config, TrackingRules rules) {
+        StepKey key = StepKey.of(STEP, VERSION)
+                .input(digest(sources.masks()) + rules.identity())
                 .input(video.source().videoId())
                 .input(ObjectCount.identity(rules.count(), video))
                 .config(config);
+        // The keys of the default's masks already cover the flow and the shots. Those of a detector's or a model's do
+        // not.
+        return rules.identity().isEmpty()
+                ? key
+                : key.input(digest(sources.coarseFlow())).input(shots.toString());
+    }
+
+    private static String digest(List<Chunk> chunks) {
+        Sha256 digest = new Sha256();
+        chunks.forEach(chunk -> digest.text(chunk.key().hex()));
+        return digest.hex();
     }
 
     /**

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -115,13 +116,20 @@ class SettingKeysTest {
                     "matching",
                     VideoMatching.key(
                             video,
-                            List.of(new VideoMatching.Chunk(CHUNK, masks)),
+                            sources(keys.hasFlow() ? List.of(keys.coarseFlow(CHUNK)) : List.of(), List.of(masks)),
+                            List.of(0),
                             proposer.tracking().adapt(config.matching()),
                             proposer.tracking()));
         }
         work.planner().sam().ifPresent(sam -> all.put("crf", sam.refiner().key(keys, CHUNK, video.index())));
         return Map.copyOf(Maps.transformValues(
                 all.asMap(), some -> some.stream().map(StepKey::hex).toList()));
+    }
+
+    private static VideoMatching.Sources sources(List<StepKey> flow, List<StepKey> masks) {
+        Function<List<StepKey>, List<VideoMatching.Chunk>> chunks = keys ->
+                keys.stream().map(key -> new VideoMatching.Chunk(CHUNK, key)).toList();
+        return new VideoMatching.Sources(chunks.apply(flow), chunks.apply(masks), List.of());
     }
 
     /** A stage that writes to scratch alone has no key, and a setting may add stages, so then all keys count. */
@@ -183,11 +191,27 @@ class SettingKeysTest {
     }
 
     @Test
+    void theTracksOfADetectorAreMatchedAgainWhenTheFlowOrTheShotsChange() {
+        VideoInfo video = new FakeVideo(4).info();
+        List<StepKey> masks = List.of(StepKey.of("masks", 1));
+        BiFunction<Integer, List<Integer>, String> key = (flow, shots) -> VideoMatching.key(
+                        video,
+                        sources(List.of(StepKey.of("flow", flow)), masks),
+                        shots,
+                        MatchingConfig.DEFAULT,
+                        TrackingRules.KEY_FRAMES)
+                .hex();
+
+        assertThat(List.of(key.apply(1, List.of(0)), key.apply(2, List.of(0)), key.apply(1, List.of(0, 2))))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void onlyTheTrackingRulesOfTheDefaultAreLeftOutOfTheKeyOfTheMatching() {
         VideoInfo video = new FakeVideo(4).info();
-        Function<TrackingRules, String> key =
-                rules -> VideoMatching.key(video, List.of(), MatchingConfig.DEFAULT, rules)
-                        .hex();
+        Function<TrackingRules, String> key = rules -> VideoMatching.key(
+                        video, sources(List.of(), List.of()), List.of(0), MatchingConfig.DEFAULT, rules)
+                .hex();
         List<TrackingRules> usual = List.of(MotionProposer.TRACKING, TrackingRules.SMALL_OBJECTS, TrackingRules.BLOBS);
         TrackingRules one = MotionProposer.TRACKING;
 
