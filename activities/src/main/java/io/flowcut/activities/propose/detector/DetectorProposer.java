@@ -63,6 +63,11 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     @Override
+    public Needs needs() {
+        return Needs.FAST_FLOW;
+    }
+
+    @Override
     public boolean isRefinedBySam() {
         return false;
     }
