@@ -42,9 +42,6 @@ public final class RealMlflow implements AutoCloseable {
 
     private static RealMlflow shared;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
     private final Process process;
     private final String uri;
 
@@ -131,8 +128,13 @@ public final class RealMlflow implements AutoCloseable {
         return send(headers.length == 0 ? request : request.headers(headers));
     }
 
+    /** A new connection each time: the server closes one that was idle for five seconds, also while a request is on its way. */
+    private static HttpClient http() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
     private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = http().send(request.build(), HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() / 100 != 2) {
             throw new IOException(response.statusCode() + ": " + response.body());
         }
@@ -171,7 +173,7 @@ public final class RealMlflow implements AutoCloseable {
         Instant deadline = Instant.now().plus(START);
         while (Instant.now().isBefore(deadline) && process.isAlive()) {
             try {
-                if (http.send(health, HttpResponse.BodyHandlers.discarding()).statusCode() == 200) {
+                if (http().send(health, HttpResponse.BodyHandlers.discarding()).statusCode() == 200) {
                     return;
                 }
             } catch (IOException e) {
