@@ -124,15 +124,15 @@ class FlowCutPluginTest {
             assertThat(out.resolve(".flowcut/staging")).doesNotExist();
 
             // A run that fails leaves the labels of the night before.
-            Files.writeString(folder.resolve("videos/video-2.mp4"), "no video");
-            // One video at a time, so that the masks of the first two are staged before the third fails.
+            Files.writeString(videos(3).resolve("video-3.mp4"), "no video");
+            // One video at a time, so that the masks of the new one are staged before the last one fails.
             LabelRequest strict = nightly.with(Map.of("dataset.maxFailedVideos", 0, "dataset.parallelism", 1));
             assertThatThrownBy(() -> label(service, strict)).hasStackTraceContaining("holds the labels of another run");
             LabelRequest replacing =
                     new LabelRequest(strict.inputs(), strict.output(), strict.settings(), strict.name(), true);
             assertThatThrownBy(() -> label(service, replacing))
                     .isInstanceOf(WorkflowFailedException.class)
-                    .hasStackTraceContaining("video-2.mp4: not a video file");
+                    .hasStackTraceContaining("video-3.mp4: not a video file");
             assertThat(out.resolve("run.json")).hasContent(run);
             assertThat(out.resolve(".flowcut/staging")).isEmptyDirectory();
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
