@@ -102,7 +102,8 @@ class ServedModelTest {
             assertThat(served.get(way).findValuesAsText("class"))
                     .as(way)
                     .containsExactlyInAnyOrder("red", "blue <box>");
-            assertThat(served.get(way).findValues("iou")).as(way).allMatch(iou -> iou.asDouble() > 0.99);
+            // FlowCut resizes in its own way, and the 8-bit backbone enlarges that to a few pixels of an outline.
+            assertThat(served.get(way).findValues("iou")).as(way).allMatch(iou -> iou.asDouble() > 0.95);
         }
     }
 
