@@ -23,6 +23,7 @@ import io.temporal.client.WorkflowStub;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ class UpgradeTest {
             assertThat(planned.plan()).isNotNull();
             assertThat(cluster.run("status", job).out()).contains("motion: probe, flow, tokens, objects");
 
-            cluster.beginReleasedWorker(Release.EARLIER_PLAN);
+            ProgramProcess rolledBack = cluster.beginReleasedWorker(Release.EARLIER_PLAN);
             assertThat(today.terminate(60)).isZero();
             cluster.jobs().resume(job);
             awaitMessage(
@@ -87,8 +88,12 @@ class UpgradeTest {
             settingsThatTheReleaseRefusesWait(cluster, job);
             theReleaseFinishesADefaultJob(cluster, videos.resolve("video-0"));
 
-            // Both are offered the rest of the work, as in a rolling upgrade.
+            // Both are offered the rest of the work, as in a rolling upgrade. That has to end, since Temporal may give
+            // every retry to the same worker.
             cluster.workerInThisProcess();
+            Instant end = Instant.now().plusSeconds(20);
+            cluster.await(job, status -> !status.open() || Instant.now().isAfter(end));
+            assertThat(rolledBack.terminate(60)).isZero();
             Cluster.Run result = cluster.result(job);
             assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
             assertThat(client.streamHistory(job)).noneMatch(HistoryEvent::hasWorkflowTaskFailedEventAttributes);
