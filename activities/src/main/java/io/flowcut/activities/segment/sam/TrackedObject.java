@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 
 /**
- * An object that SAM follows through a shot. Thread-safe.
+ * An object that SAM follows through a shot. Not thread-safe.
  *
  * @param seed the mask that says which object it is
  * @param score of each of its masks; 0 while it is followed
@@ -17,7 +17,7 @@ import java.util.stream.DoubleStream;
 record TrackedObject(PromptTrack prompt, SamMask seed, NavigableMap<Integer, SamMask> masks, double score)
         implements FurtherFrames.Subject {
     TrackedObject(PromptTrack prompt, SamMask seed) {
-        this(prompt, seed, new ConcurrentSkipListMap<>(Map.of(seed.frame(), seed)), 0);
+        this(prompt, seed, new TreeMap<>(Map.of(seed.frame(), seed)), 0);
     }
 
     /** Takes an answer, also one that does not see the object. */
