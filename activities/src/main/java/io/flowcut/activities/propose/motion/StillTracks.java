@@ -10,7 +10,8 @@ import java.util.List;
  * for the best reason to take it for an object, and is left out if that is less than {@code matching.minTrackScore}:
  *
  * <ul>
- *   <li>It moves: it departs from a rigid scene, or the flow cannot follow it.
+ *   <li>It moves: it departs from a rigid scene, or the flow cannot follow it. What has little objectness must depart further,
+ *       since the flow errs most on plain or glossy walls and floors.
  *   <li>It has the objectness of a whole, clear object. A vehicle that drives along with the camera stays on its epipolar lines, so
  *       nothing else tells it from the scene.
  *   <li>It has some objectness while another object moves, as a person has who waits among others.
@@ -23,6 +24,11 @@ record StillTracks(double minScore, boolean movingOnly) {
     private static final double MOVING_FROM = 1.5;
 
     private static final double MOVING_FULLY = 4;
+
+    /** The objectness up to which a departure counts half, and from which it counts in full. */
+    private static final double SURFACE = 0.2;
+
+    private static final double NO_SURFACE = 0.4;
 
     /** The objectness from which a still track begins to count: alone, and beside one that moves. */
     private static final double ALONE_FROM = 0.55;
@@ -59,7 +65,11 @@ record StillTracks(double minScore, boolean movingOnly) {
     }
 
     private static double motion(Measured one) {
-        return ramp(Math.log(one.departure().orElse(MOVING_FULLY)), Math.log(MOVING_FROM), Math.log(MOVING_FULLY));
+        if (one.departure().isEmpty()) {
+            return 1;
+        }
+        double trust = (1 + ramp(one.objectness().orElse(UNDECIDED), SURFACE, NO_SURFACE)) / 2;
+        return ramp(Math.log(trust * one.departure().getAsDouble()), Math.log(MOVING_FROM), Math.log(MOVING_FULLY));
     }
 
     private static boolean meets(FrameRange span, BitSet frames) {

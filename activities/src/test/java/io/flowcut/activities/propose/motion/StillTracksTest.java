@@ -50,6 +50,14 @@ class StillTracksTest {
     }
 
     @Test
+    void aSlightDepartureKeepsAnObjectButNoPatchOfAFloor() {
+        Measured object = measured(1, 0, 3.5, 0.5);
+        Measured floor = measured(2, 0, 3.5, 0.15);
+
+        assertThat(DEFAULT.among(List.of(object, floor))).containsExactly(2);
+    }
+
+    @Test
     void withMovingOnlyObjectnessSavesNothing() {
         assertThat(new StillTracks(0, true).among(List.of(WALKER, WAITING, VAN_AHEAD)))
                 .containsExactly(2, 4);
