@@ -46,6 +46,11 @@ public record DoubtFinder(
     private static final String NOTHING_MOVES =
             "nothing moves in the scene, so no object was found. For objects that stand still, such as parked cars, use --detector or --prompts";
 
+    /** Whether a video that {@link #describe} gave has no tracks because nothing moves in it. */
+    public static boolean nothingMovesIn(VideoInfo video) {
+        return video.warnings().contains(NOTHING_MOVES);
+    }
+
     /**
      * The video with the doubts about the finished tracks of all proposers, the most severe first. One that has neither tracks nor doubts says why.
      *

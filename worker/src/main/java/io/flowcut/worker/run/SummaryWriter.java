@@ -258,9 +258,10 @@ final class SummaryWriter {
     private List<String> warnings(DatasetResult result, CollectionChanges changes, VideoDetails details) {
         List<String> warnings = new ArrayList<>(changes.warnings());
         warnings.addAll(result.warnings());
-        // Fewer masks than that cannot be in half of the frames. Idle frames are expected to have none.
+        // Fewer masks than that cannot be in half of the frames. Those in which nothing moves are expected to have
+        // none.
         if (!config.pipeline().method().labelsGivenFramesAlone()
-                && 2 * result.masks() < result.frames() - details.idleFrames()) {
+                && 2 * result.masks() < result.frames() - details.stillFrames()) {
             String counts = result.masks() + " masks in " + result.frames() + " frames";
             warnings.add("most frames have no mask (" + counts + "); " + likelyCause(result));
         }

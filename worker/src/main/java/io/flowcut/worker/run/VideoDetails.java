@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.doubts.DoubtFinder;
 import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Coverage;
@@ -34,7 +35,7 @@ final class VideoDetails {
     private DoubtRanking doubts = DoubtRanking.NONE;
     private boolean prompts;
     private long newFrames;
-    private long idleFrames;
+    private long stillFrames;
 
     private VideoDetails() {}
 
@@ -73,7 +74,9 @@ final class VideoDetails {
         contents.bytes(info.digest().getBytes(StandardCharsets.US_ASCII));
         prompts |= info.source().prompts().isPresent();
         newFrames += video.kept().isEmpty() ? info.labelled().count() : 0;
-        idleFrames += info.footage().idleFrames();
+        stillFrames += DoubtFinder.nothingMovesIn(info)
+                ? info.labelled().count()
+                : info.footage().idleFrames();
         if (!info.doubts().isEmpty()) {
             doubts = doubts.with(id, Doubts.outside(info, frames));
         }
@@ -103,8 +106,9 @@ final class VideoDetails {
         return newFrames;
     }
 
-    long idleFrames() {
-        return idleFrames;
+    /** Idle frames, and all frames of the videos in which only the camera moves. */
+    long stillFrames() {
+        return stillFrames;
     }
 
     /** As {@link Coverage#ignored}. */

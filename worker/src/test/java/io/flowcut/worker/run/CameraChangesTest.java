@@ -67,6 +67,7 @@ class CameraChangesTest {
         assertThat(video.get("segments").asInt()).isZero();
         assertThat(video.get("doubts")).isEmpty();
         assertThat(video.get("warnings").toString()).contains("nothing moves", "--detector");
+        assertThat(folder.resolve("out/run.json")).content().doesNotContain("most frames have no mask");
     }
 
     @Test
