@@ -46,19 +46,29 @@ record GuidedUpsampling(int radius) {
                 GuidedFilter filter = opencv_ximgproc.createGuidedFilter(guide, reduced, NOISE_VARIANCE, scale);
                 Mat given = softened(PlaneFilter.mat(logits, image.width(), image.height(), 1));
                 Mat mask = given.clone();
-                Mat filtered = new Mat();
-                Size window = new Size(2 * full + 1, 2 * full + 1)) {
+                Mat filtered = new Mat()) {
             for (int i = 0; i < ITERATIONS; i++) {
                 filter.filter(mask, filtered);
-                // On a uniform image, the guided filter equals these two box filters.
-                opencv_imgproc.blur(mask, mask, window);
-                opencv_imgproc.blur(mask, mask, window);
+                blur(mask, reduced, scale);
                 opencv_core.subtract(given, mask, mask);
                 opencv_core.scaleAdd(mask, RESTORED, filtered, mask);
                 opencv_imgproc.threshold(mask, mask, 0, 0, opencv_imgproc.THRESH_TOZERO);
                 opencv_imgproc.threshold(mask, mask, 1, 0, opencv_imgproc.THRESH_TRUNC);
             }
             return PlaneFilter.floats(mask);
+        }
+    }
+
+    /** What the fast guided filter does on a uniform image: two box filters on the smaller copy. It works in place. */
+    private static void blur(Mat mask, int radius, double scale) {
+        try (Mat small = new Mat();
+                Size unknown = new Size();
+                Size whole = mask.size();
+                Size window = new Size(2 * radius + 1, 2 * radius + 1)) {
+            opencv_imgproc.resize(mask, small, unknown, scale, scale, opencv_imgproc.INTER_LINEAR);
+            opencv_imgproc.blur(small, small, window);
+            opencv_imgproc.blur(small, small, window);
+            opencv_imgproc.resize(small, mask, whole);
         }
     }
 

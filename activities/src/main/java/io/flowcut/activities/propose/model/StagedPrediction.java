@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  */
 final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     /** To be raised whenever the same frames and model give other objects or another flow. */
-    static final int VERSION = 5;
+    static final int VERSION = 6;
     /** Each block of so many frames has its own key frames. So a chunk of the default length needs no tokens of another one. */
     private static final int BLOCK = 16;
     /** Frames that a CPU takes together, so that each of its threads has about one key frame. */
