@@ -90,8 +90,10 @@ record TrainingDataset(Storage storage) {
         if (videos.isEmpty()) {
             throw FlowCutException.badInput(
                     request.selections().stream().map(SegmentSelection::labels).collect(Collectors.joining(", ")),
-                    "no segment passed the filters; left out: "
-                            + dropped.objects().text());
+                    all.isEmpty() && dropped.equals(Dropped.NONE)
+                            ? "the labels have no segment with an object, so there is nothing to learn from"
+                            : "no segment passed the filters; left out: "
+                                    + dropped.objects().text());
         }
         VideoSegments segments = new VideoSegments(copies, request.config());
         Side train = new Side("train", videos, request);

@@ -427,6 +427,15 @@ class AssemblyTest {
     }
 
     @Test
+    void labelsWithoutObjectsAreRefusedWithoutBlamingTheFilters() throws IOException {
+        String a = labels("a").video("v", digest(1)).write();
+
+        assertThatThrownBy(() -> assemble("out", NO_VAL, a))
+                .isInstanceOf(FlowCutException.class)
+                .hasMessageContaining("no segment with an object");
+    }
+
+    @Test
     void brokenLabelsAreNamedWithTheirPlace() throws IOException {
         String labels = labels("a")
                 .video("v", digest(1))
