@@ -1,6 +1,7 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.activities.flow.Median;
+import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.Comparator;
@@ -91,22 +92,22 @@ final class TrackEvidence {
 
     private double life(Fragment one) {
         // Where all rest or drift, as sleeping mice and nuclei do, to stay in place says nothing against a track.
-        double keepsPace = Math.max(ramp(pace, 1.2, 0.6), travel(one, Math.max(0.5, Math.min(JOURNEY, pace))));
+        double keepsPace = Math.max(Ramp.of(pace, 1.2, 0.6), travel(one, Math.max(0.5, Math.min(JOURNEY, pace))));
         double inPlace = Math.max(IF_ACTIVE * Math.max(keepsPace, activity(one)), IF_ALIKE * resemblance(one));
         return Math.max(LIFELESS, Math.max(travel(one, JOURNEY), wholeness(one) * inPlace));
     }
 
     private static double travel(Fragment one, double lengths) {
-        return ramp(one.course().range(), 0.2 * lengths, lengths);
+        return Ramp.of(one.course().range(), 0.2 * lengths, lengths);
     }
 
     private static double activity(Fragment one) {
-        return ramp(one.activity(), 0.25, 0.75);
+        return Ramp.of(one.activity(), 0.25, 0.75);
     }
 
     /** What is far smaller than the others is often a piece of one, or the edge of something that was moved. */
     private double wholeness(Fragment one) {
-        return ramp(one.course().area() / usualArea, 0.1, 0.4);
+        return Ramp.of(one.course().area() / usualArea, 0.1, 0.4);
     }
 
     /** It is 1 if half of the examples, or three of them, have its size, its shape and its colours. */
@@ -115,13 +116,13 @@ final class TrackEvidence {
                 .mapToDouble(
                         other -> alike(one.course().length(), other.course().length())
                                 * alike(one.course().width(), other.course().width())
-                                * ramp(one.traits().colourDistance(other.traits()), 0.3, 0.1))
+                                * Ramp.of(one.traits().colourDistance(other.traits()), 0.3, 0.1))
                 .sum();
-        return ramp(alike / Math.max(1, Math.min(5, examples.size())), 0.1, 0.5);
+        return Ramp.of(alike / Math.max(1, Math.min(5, examples.size())), 0.1, 0.5);
     }
 
     private static double alike(double size, double other) {
-        return ramp(Math.max(size, other) / Math.min(size, other), 1.5, 1.15);
+        return Ramp.of(Math.max(size, other) / Math.min(size, other), 1.5, 1.15);
     }
 
     private static double steadiness(Fragment one) {
@@ -130,7 +131,8 @@ final class TrackEvidence {
 
     /** An animal in a time-lapse leaps too, but keeps its size. */
     private static double continuity(Fragment one) {
-        return Math.max(ramp(one.course().leaps(), 0.7, 0.35), ramp(one.course().jitter(), 0.3, 0.1));
+        return Math.max(
+                Ramp.of(one.course().leaps(), 0.7, 0.35), Ramp.of(one.course().jitter(), 0.3, 0.1));
     }
 
     private double permanence(Fragment one) {
@@ -174,10 +176,5 @@ final class TrackEvidence {
                         .filter(beside -> Ellipse.of(beside.mask()).apart(Ellipse.of(mask.mask()))
                                 < BESIDE * other.course().length())
                         .isPresent());
-    }
-
-    /** From 0 at one value to 1 at another. */
-    private static double ramp(double value, double none, double full) {
-        return Math.max(0, Math.min(1, (value - none) / (full - none)));
     }
 }

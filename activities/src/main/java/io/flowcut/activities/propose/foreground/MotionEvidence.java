@@ -5,6 +5,7 @@ import io.flowcut.activities.flow.CameraMotion;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.shots.FrameTokens;
 import java.util.ArrayList;
@@ -196,7 +197,7 @@ public final class MotionEvidence {
         double own = Math.max(1e-6, FlowField.length(x, y));
         double ground = Math.max(1e-6, FlowField.length(groundX, groundY));
         double along = (x * groundX + y * groundY) / (own * ground);
-        return step(along, ALONG_FROM, ALONG_FULLY) * step(ground / own, GROUND_FROM, GROUND_FULLY);
+        return Ramp.of(along, ALONG_FROM, ALONG_FULLY) * Ramp.of(ground / own, GROUND_FROM, GROUND_FULLY);
     }
 
     private static float[] moving(Path one, Path other, int width, int height, FrameTokens frame) {
@@ -209,9 +210,10 @@ public final class MotionEvidence {
         float[] evidence = new float[motion.length];
         for (int i = 0; i < evidence.length; i++) {
             double ratio = motion[i] / (NOISE + error[i]);
-            evidence[i] = (float) (step(Math.log(Math.max(ratio, 1e-3)), Math.log(MOVING_FROM), Math.log(MOVING_FULLY))
-                    * step(frame.support()[i], SUPPORTED_FROM, SUPPORTED_FULLY)
-                    * (1 - NEAR * near[i]));
+            evidence[i] =
+                    (float) (Ramp.of(Math.log(Math.max(ratio, 1e-3)), Math.log(MOVING_FROM), Math.log(MOVING_FULLY))
+                            * Ramp.of(frame.support()[i], SUPPORTED_FROM, SUPPORTED_FULLY)
+                            * (1 - NEAR * near[i]));
         }
         return evidence;
     }
@@ -227,9 +229,5 @@ public final class MotionEvidence {
             joined[i] = unit * (both ? Math.min(first[i], second[i]) : inside);
         }
         return joined;
-    }
-
-    private static double step(double value, double from, double fully) {
-        return Math.min(1, Math.max(0, (value - from) / (fully - from)));
     }
 }

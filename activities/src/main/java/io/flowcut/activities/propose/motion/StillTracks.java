@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.motion;
 
+import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.propose.motion.TrackMotion.Measured;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.BitSet;
@@ -60,7 +61,7 @@ record StillTracks(double minScore, boolean movingOnly) {
         if (movingOnly && motion(one) == 0) {
             return false;
         }
-        double asObject = movingOnly ? 0 : ramp(one.objectness().orElse(UNDECIDED), leastObjectness, OBJECT);
+        double asObject = movingOnly ? 0 : Ramp.of(one.objectness().orElse(UNDECIDED), leastObjectness, OBJECT);
         return one.track().score() * Math.max(motion(one), asObject) >= minScore;
     }
 
@@ -68,16 +69,12 @@ record StillTracks(double minScore, boolean movingOnly) {
         if (one.departure().isEmpty()) {
             return 1;
         }
-        double trust = (1 + ramp(one.objectness().orElse(UNDECIDED), SURFACE, NO_SURFACE)) / 2;
-        return ramp(Math.log(trust * one.departure().getAsDouble()), Math.log(MOVING_FROM), Math.log(MOVING_FULLY));
+        double trust = (1 + Ramp.of(one.objectness().orElse(UNDECIDED), SURFACE, NO_SURFACE)) / 2;
+        return Ramp.of(Math.log(trust * one.departure().getAsDouble()), Math.log(MOVING_FROM), Math.log(MOVING_FULLY));
     }
 
     private static boolean meets(FrameRange span, BitSet frames) {
         int next = frames.nextSetBit(span.first());
         return next >= 0 && next < span.end();
-    }
-
-    private static double ramp(double value, double none, double full) {
-        return Math.max(0, Math.min(1, (value - none) / (full - none)));
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.segment.sam;
 
+import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.Rle;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class ProposalVote {
                     * proposal.score()
                     * quality
                     * Math.sqrt(Math.min(1, area / promptArea))
-                    * ramp(Rle.intersection(mask, foreground) / area, LEAST_INSIDE, INSIDE);
+                    * Ramp.of(Rle.intersection(mask, foreground) / area, LEAST_INSIDE, INSIDE);
             if (weight > 0) {
                 ballots.add(new Ballot(proposal, mask, quality, weight));
             }
@@ -91,16 +92,12 @@ final class ProposalVote {
     }
 
     private static double support(Ballot ballot, Rle mask) {
-        return ballot.weight() * ramp(ballot.mask().iou(mask), LEAST_IOU, SAME_IOU);
+        return ballot.weight() * Ramp.of(ballot.mask().iou(mask), LEAST_IOU, SAME_IOU);
     }
 
     /** The predicted IoU times the stability: how little the mask changes with the threshold (Kirillov et al., 2023). */
     private static double quality(Proposal proposal) {
         long sure = proposal.countAbove(1);
         return proposal.score() * sure / Math.max(1, proposal.countAbove(-1));
-    }
-
-    private static double ramp(double value, double from, double to) {
-        return Math.max(0, Math.min(1, (value - from) / (to - from)));
     }
 }
