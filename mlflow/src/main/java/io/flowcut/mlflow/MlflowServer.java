@@ -145,8 +145,11 @@ final class MlflowServer implements AutoCloseable {
     }
 
     String description(Run run) {
-        return tags(client.get("runs/get", Map.of("run_id", run.id())).at("/run/data"))
-                .getOrDefault(NOTE_TAG, "");
+        return tags(run).getOrDefault(NOTE_TAG, "");
+    }
+
+    Map<String, String> tags(Run run) {
+        return tags(client.get("runs/get", Map.of("run_id", run.id())).at("/run/data"));
     }
 
     /** The run with this key in the experiment of this name. */

@@ -110,13 +110,13 @@ final class Push {
     }
 
     /** Returns whether the server had lost the end. */
-    boolean restoreEnd(String runKey, Predicate<String> isProvisional) {
+    boolean restoreEnd(String runKey, Predicate<Map<String, String>> isProvisional) {
         if (!outbox.runs().contains(runKey) || !hasSentEnd(runKey)) {
             return false;
         }
         RunStarted started = outbox.started(runKey);
         Optional<MlflowServer.Run> overtaken = server.find(started.experiment(), runKey)
-                .filter(run -> run.status() == RunStatus.RUNNING || isProvisional.test(server.description(run)));
+                .filter(run -> run.status() == RunStatus.RUNNING || isProvisional.test(server.tags(run)));
         overtaken.ifPresent(run -> {
             server.setTags(run.id(), started.tags());
             server.link(run, started, links(runKey));

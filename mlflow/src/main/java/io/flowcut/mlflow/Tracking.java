@@ -97,10 +97,10 @@ public final class Tracking {
     /**
      * Gives a run that has ended its last description and its end again, where an {@link #update} or a start has overtaken them.
      *
-     * @param isProvisional tells a description that an update has given
+     * @param isProvisional tells by the tags of the run whether an update has given its description
      * @throws TrackingException when the server refuses, or does not answer
      */
-    public void restoreEnd(Outbox outbox, String runKey, Predicate<String> isProvisional) {
+    public void restoreEnd(Outbox outbox, String runKey, Predicate<Map<String, String>> isProvisional) {
         ask(environment, server -> new Push(outbox, server, () -> {}).restoreEnd(runKey, isProvisional));
     }
 

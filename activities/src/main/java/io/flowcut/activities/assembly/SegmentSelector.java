@@ -116,8 +116,8 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
 
     /** Of the settings of the matching that are stricter than those of the assembly. */
     private static List<String> warnings(SelectRequest request, LabelRun run) {
-        int maxGap = run.config().matching().maxGap();
-        double minIou = run.config().matching().minIou();
+        int maxGap = run.config().maxGap();
+        double minIou = run.config().minIou();
         AssemblyConfig config = request.config();
         List<String> warnings = new ArrayList<>();
         if (maxGap < config.maxGap()) {

@@ -18,6 +18,8 @@ import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.VideoSource;
+import io.flowcut.workflows.video.Warning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -34,20 +37,24 @@ import java.util.stream.Stream;
  */
 public final class CollectionMerge {
     private final ArtifactStore store;
-    private final PublishedLabels published;
+    private final OutputSnapshot published;
     private final PipelineConfig config;
     private final StepProgress progress;
     private final VideoOrigins origins;
     private final Outcomes.Writer merged;
 
     /** The published videos that the job has not met yet, by their ids. */
-    private final Map<String, PublishedLabels.Listed> unmet = new LinkedHashMap<>();
+    private final Map<String, OutputSnapshot.Listed> unmet = new LinkedHashMap<>();
 
     /** The published videos that are in the merged outcomes, by their ids. */
     private final Map<String, Kept> kept = new LinkedHashMap<>();
 
     private final List<FailedVideo> failures = new ArrayList<>();
     private final List<String> overwritten = new ArrayList<>();
+
+    /** The videos with the same content that were replaced although it is not recorded whether their request has changed. */
+    private final List<String> unrecorded = new ArrayList<>();
+
     private int end;
     private int added;
     private int replaced;
@@ -56,10 +63,10 @@ public final class CollectionMerge {
     public record Merged(ArtifactRef outcomes, CollectionChanges changes, boolean keepsVideos) {}
 
     /** As much of a kept video as tells whether a new result is the same; there may be millions. */
-    private record Kept(int position, String digest, String labels, VideoOrigin origin) {}
+    private record Kept(int position, VideoSource source, String digest, String labels, VideoOrigin origin) {}
 
     public CollectionMerge(
-            ArtifactStore store, PublishedLabels published, PipelineConfig config, StepProgress progress) {
+            ArtifactStore store, OutputSnapshot published, PipelineConfig config, StepProgress progress) {
         this.store = store;
         this.published = published;
         this.config = config;
@@ -108,7 +115,7 @@ public final class CollectionMerge {
         }
     }
 
-    private static boolean isAnother(PublishedLabels.Listed earlier, VideoInfo now) {
+    private static boolean isAnother(OutputSnapshot.Listed earlier, VideoInfo now) {
         return !earlier.digest().equals(now.digest())
                 && !earlier.uri().equals(now.source().uri());
     }
@@ -116,23 +123,23 @@ public final class CollectionMerge {
     private void append(ArtifactRef ofTheJob) {
         published.requireKnown();
         published.keep(id -> true, video -> keep(end++, video), progress);
-        Map<String, VideoOrigin> confirmed = new HashMap<>();
+        Map<String, UnaryOperator<VideoResult>> confirmed = new HashMap<>();
         forEach(ofTheJob, outcome -> {
             outcome.failure().ifPresent(failures::add);
             outcome.result().ifPresent(video -> add(video, confirmed));
         });
         if (!confirmed.isEmpty()) {
             for (VideoResult video : new Outcomes(store).labelled(merged.flush())) {
-                VideoOrigin origin = confirmed.get(video.videoId());
-                if (origin != null) {
-                    merged.put(Objects.requireNonNull(kept.get(video.videoId())).position(), video.with(origin));
+                UnaryOperator<VideoResult> update = confirmed.get(video.videoId());
+                if (update != null) {
+                    merged.put(Objects.requireNonNull(kept.get(video.videoId())).position(), update.apply(video));
                 }
             }
         }
     }
 
-    /** @param confirmed gets the origin of a video that keeps its labels although others were found now, with the present state of its file */
-    private void add(VideoResult video, Map<String, VideoOrigin> confirmed) {
+    /** @param confirmed gets each video that keeps its labels although others were found now, with a function that gives it the present place and state of its file */
+    private void add(VideoResult video, Map<String, UnaryOperator<VideoResult>> confirmed) {
         Kept earlier = kept.get(video.videoId());
         if (earlier == null) {
             added++;
@@ -150,16 +157,22 @@ public final class CollectionMerge {
             // It may lie elsewhere now.
             merged.put(earlier.position(), video.with(unchanged));
         } else if (comparable
-                && earlier.origin().request().equals(now.request())
+                && origins.askForTheSame(
+                        earlier.origin(), earlier.source(), video.info().source())
                 && !origins.mayHaveOtherWeights(store)) {
             // Another release, or another kind of CPU, is no reason to change labels that people may have seen.
-            confirmed.put(video.videoId(), unchanged);
+            VideoOrigin origin = new VideoOrigin(
+                    earlier.origin().labelledBy(), now.settings(), now.request(), now.file(), unchanged.kept());
+            String place = video.info().source().uri();
+            confirmed.put(video.videoId(), before -> before.at(place).with(origin));
         } else {
             replaced++;
             kept.remove(video.videoId());
             merged.put(earlier.position(), video);
             if (!sameContent) {
                 overwritten.add(video.videoId());
+            } else if (!comparable || earlier.origin().request().isEmpty()) {
+                unrecorded.add(video.videoId());
             }
         }
     }
@@ -170,6 +183,7 @@ public final class CollectionMerge {
                 video.videoId(),
                 new Kept(
                         position,
+                        video.info().source(),
                         video.info().digest(),
                         labels(video),
                         video.origin().orElseThrow()));
@@ -179,7 +193,7 @@ public final class CollectionMerge {
 
     private static String labels(VideoResult video) {
         return new Sha256()
-                .text(PublishedLabels.masksOf(video))
+                .text(OutputSnapshot.masksOf(video))
                 .text(video.segments().sha256())
                 .text(video.info().view().digest())
                 .hex();
@@ -203,7 +217,7 @@ public final class CollectionMerge {
 
     private CollectionChanges changes() {
         boolean appends = config.dataset().append();
-        return new CollectionChanges(
+        return CollectionChanges.of(
                 appends ? new AppendedVideos(added, replaced, kept.size()) : null,
                 warnings(),
                 kept.isEmpty() ? "" : labelledBy(),
@@ -223,33 +237,45 @@ public final class CollectionMerge {
                 .toString();
     }
 
-    private List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
+    private List<Warning> warnings() {
+        List<Warning> warnings = new ArrayList<>();
         if (!unmet.isEmpty()) {
-            warnings.add(
-                    CollectionChanges.removal(unmet.keySet(), "that the inputs lack, which --append would have kept"));
+            String text = "removed the labels of " + Markdown.count(unmet.size(), "video")
+                    + " that the inputs lack, which --append would have kept";
+            warnings.add(Warning.ofVideos(Warning.REMOVED, text, unmet.keySet()));
         }
         if (!overwritten.isEmpty()) {
-            warnings.add("replaced the labels of " + Markdown.count(overwritten.size(), "video")
-                    + " whose content has changed: " + String.join(", ", overwritten));
+            warnings.add(replacement(overwritten, "whose content has changed"));
+        }
+        if (!unrecorded.isEmpty()) {
+            warnings.add(replacement(unrecorded, "whose earlier settings were others, or are not known"));
         }
         List<String> skipped = failures.stream()
                 .map(FailedVideo::videoId)
                 .filter(kept::containsKey)
                 .toList();
         if (!skipped.isEmpty()) {
-            warnings.add("kept the earlier labels of " + Markdown.count(skipped.size(), "skipped video") + ": "
-                    + String.join(", ", skipped));
+            String text = "kept the earlier labels of " + Markdown.count(skipped.size(), "skipped video");
+            warnings.add(Warning.ofVideos(Warning.SKIPPED_AND_KEPT, text, skipped));
         }
         if (published.restored() > 0) {
-            warnings.add("the store lacked the results of " + Markdown.count(published.restored(), "earlier video")
-                    + ", so their tracks were read back from the labels");
+            warnings.add(Warning.ofOutput(
+                    Warning.RESTORED,
+                    "the store lacked the results of " + Markdown.count(published.restored(), "earlier video")
+                            + ", so their tracks were read back from the labels"));
         }
         if (mixesClusters()) {
             warnings.add(
-                    "the new tracks were clustered by themselves, so a cluster's name means something else in the earlier videos");
+                    Warning.ofOutput(
+                            Warning.OTHER_CLUSTERS,
+                            "the new tracks were clustered by themselves, so a cluster's name means something else in the earlier videos"));
         }
         return warnings;
+    }
+
+    private static Warning replacement(List<String> videos, String cause) {
+        String text = "replaced the labels of " + Markdown.count(videos.size(), "video") + " " + cause;
+        return Warning.ofVideos(Warning.REPLACED, text, videos);
     }
 
     private boolean mixesClusters() {

@@ -11,6 +11,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,7 +45,7 @@ final class JsonReadBack implements LabelReadBack {
     }
 
     @Override
-    public Labels of(RecordedRun.Video video) {
+    public Labels of(SourceVideo video) {
         String id = video.videoId();
         List<VisEntries.Annotated> parts = annotations.of(id, other -> passes(other, id));
         List<String> names = parts.stream()
@@ -69,7 +70,7 @@ final class JsonReadBack implements LabelReadBack {
     }
 
     /** A track that goes through several parts of a long video has an annotation in each. */
-    private List<Track> tracks(List<VisEntries.Annotated> parts, RecordedRun.Video video) {
+    private List<Track> tracks(List<VisEntries.Annotated> parts, SourceVideo video) {
         Map<Integer, VisEntries.Annotation> firsts = new TreeMap<>();
         ListMultimap<Integer, TrackMask> masks = ArrayListMultimap.create();
         for (VisEntries.Annotated part : parts) {
@@ -89,7 +90,7 @@ final class JsonReadBack implements LabelReadBack {
                 .toList();
     }
 
-    private static List<TrackMask> masks(VisEntries.Annotation piece, int firstFrame, RecordedRun.Video video) {
+    private static List<TrackMask> masks(VisEntries.Annotation piece, int firstFrame, SourceVideo video) {
         List<TrackMask> masks = new ArrayList<>();
         for (int i = 0; i < piece.segmentations().size(); i++) {
             YouTubeVisWriter.RunLengths mask = piece.segmentations().get(i);
@@ -102,7 +103,7 @@ final class JsonReadBack implements LabelReadBack {
         return masks;
     }
 
-    private Segment segment(VisEntries.Annotated pair, RecordedRun.Video video) {
+    private Segment segment(VisEntries.Annotated pair, SourceVideo video) {
         List<Segment.SegmentObject> objects = new ArrayList<>();
         for (VisEntries.Annotation object : pair.annotations()) {
             List<Rle> masks = object.segmentations().stream()
@@ -113,7 +114,7 @@ final class JsonReadBack implements LabelReadBack {
         return new Segment(Objects.requireNonNull(pair.clip().frames()), objects);
     }
 
-    private static Rle pixels(YouTubeVisWriter.@Nullable RunLengths mask, RecordedRun.Video video) {
+    private static Rle pixels(YouTubeVisWriter.@Nullable RunLengths mask, SourceVideo video) {
         return mask == null
                 ? Rle.empty(video.width(), video.height())
                 : Rle.parse(video.width(), video.height(), mask.counts());

@@ -3,6 +3,7 @@ package io.flowcut.activities.collection;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.config.ClassNames;
 import java.util.List;
@@ -25,7 +26,7 @@ interface LabelReadBack extends AutoCloseable {
      *
      * @throws FlowCutException of type BadInput when the labels lack the video, or are damaged
      */
-    Labels of(RecordedRun.Video video);
+    Labels of(SourceVideo video);
 
     /** A track without a class has none in the store, and is an "object" in the labels. */
     static @Nullable TrackClass named(TrackClass published) {

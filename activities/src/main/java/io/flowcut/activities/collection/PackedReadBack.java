@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.packed.FrameRow;
 import io.flowcut.activities.output.packed.MaskRow;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -45,7 +46,7 @@ final class PackedReadBack implements LabelReadBack {
     }
 
     @Override
-    public Labels of(RecordedRun.Video video) {
+    public Labels of(SourceVideo video) {
         Integer index = indices.get(video.videoId());
         if (index == null) {
             throw FlowCutException.badInput(file, "lacks the video " + video.videoId() + ", which run.json lists");
@@ -73,14 +74,14 @@ final class PackedReadBack implements LabelReadBack {
         return new Track(first.track(), first.score(), own, LabelReadBack.named(first.named()), first.parent());
     }
 
-    private static Segment segment(List<SegmentRow> rows, RecordedRun.Video video) {
+    private static Segment segment(List<SegmentRow> rows, SourceVideo video) {
         List<List<SegmentRow>> objects = grouped(rows, SegmentRow::object).toList();
         return new Segment(
                 objects.get(0).stream().map(SegmentRow::frame).toList(),
                 objects.stream().map(own -> object(own, video)).toList());
     }
 
-    private static Segment.SegmentObject object(List<SegmentRow> rows, RecordedRun.Video video) {
+    private static Segment.SegmentObject object(List<SegmentRow> rows, SourceVideo video) {
         List<Rle> pixels = rows.stream()
                 .map(row -> Rle.parse(video.width(), video.height(), row.counts()))
                 .toList();

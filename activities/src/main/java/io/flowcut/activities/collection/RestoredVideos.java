@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
@@ -53,7 +54,7 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
      * @param known its outcome, if the store still has that
      * @param told what run.json says of it
      */
-    VideoResult restore(RecordedRun.Video video, Optional<VideoResult> known, VideoOrigin told) {
+    VideoResult restore(SourceVideo video, Optional<VideoResult> known, VideoOrigin told) {
         LabelReadBack.Labels read = labels.of(video);
         Optional<VideoInfo> probed = known.map(VideoResult::info).filter(this::isStored);
         ArtifactRef none = JsonLines.store(store, List.of());
@@ -84,7 +85,7 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
     }
 
     private VideoInfo info(
-            RecordedRun.Video video, LabelReadBack.Labels read, Optional<VideoResult> known, VideoOrigin told) {
+            SourceVideo video, LabelReadBack.Labels read, Optional<VideoResult> known, VideoOrigin told) {
         ArtifactRef index = StoredJson.write(store, VideoIndex.Folder.ofNames(read.frameNames()));
         Footage footage = Objects.requireNonNullElseGet(
                 video.footage(), () -> Footage.plain(video.frames(), video.width(), video.height()));
@@ -99,11 +100,11 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
                 view(video, footage, index),
                 Optional.of(footage),
                 0,
-                Objects.requireNonNullElse(video.fixedCamera(), List.of()),
-                Objects.requireNonNullElse(video.doubts(), List.of()));
+                video.fixedCamera(),
+                video.doubts());
     }
 
-    private VideoSource source(RecordedRun.Video video, Footage footage, VideoOrigin told) {
+    private VideoSource source(SourceVideo video, Footage footage, VideoOrigin told) {
         VideoSource source = new VideoSource(video.videoId(), video.uri(), Optional.empty());
         if (video.ignored() != null) {
             // Only a video with a region is asked for the pixels that are left out. Its view has their exact shape.
@@ -121,7 +122,7 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
     }
 
     /** Each labelled frame stands for itself. */
-    private Optional<VideoInfo.Distinct> view(RecordedRun.Video video, Footage footage, ArtifactRef index) {
+    private Optional<VideoInfo.Distinct> view(SourceVideo video, Footage footage, ArtifactRef index) {
         LabelledFrames labelled = footage.labelled();
         Box region = footage.region();
         if (labelled.count() == video.frames() && video.ignored() == null) {

@@ -7,11 +7,13 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +21,9 @@ import java.util.TreeMap;
 
 /** Records how a job labels its videos, and tells by that whether a video that is given again would be labelled in the same way. */
 public final class VideoOrigins {
+    private static final String MIN_TRACK_SCORE = "matching.minTrackScore";
+    private static final Set<String> PATHS = Set.of("prompts.path", "classes.examples");
+
     private final PipelineConfig config;
     private final Map<String, Object> settings;
     private final String ofTheJob;
@@ -49,6 +54,43 @@ public final class VideoOrigins {
     /** As {@link VideoOrigin#request}. */
     String request(VideoSource video) {
         return new Sha256().text(ofTheJob).text(Json.text(video)).hex();
+    }
+
+    /** Whether this job asks for a video what an earlier one did, wherever the video lies now. */
+    boolean askForTheSame(VideoOrigin earlier, VideoSource before, VideoSource now) {
+        if (!earlier.request().isEmpty()) {
+            return earlier.request()
+                    .equals(request(new VideoSource(
+                            now.videoId(), before.uri(), now.frameList(), now.choice(), now.prompts())));
+        }
+        // Releases up to 0.6.0 recorded only the settings, and the first ones kept tracks of any score by default.
+        Map<String, Object> recorded = new TreeMap<>(earlier.settings());
+        if (!settings.containsKey(MIN_TRACK_SCORE)) {
+            recorded.remove(MIN_TRACK_SCORE, 0.0);
+        }
+        return withoutPaths(recorded).equals(withoutPaths(settings))
+                && part(before).equals(part(now));
+    }
+
+    /** A job may name the same file by another path. */
+    private static Map<String, Object> withoutPaths(Map<String, Object> settings) {
+        Map<String, Object> rest = new TreeMap<>(settings);
+        rest.replaceAll((key, value) ->
+                PATHS.contains(key) ? Location.of(value.toString()).name() : value);
+        // The videos have these themselves.
+        rest.keySet().removeIf(key -> key.startsWith("footage."));
+        return rest;
+    }
+
+    /** What is labelled of a video, and from which prompts. */
+    private static List<Object> part(VideoSource video) {
+        Map<String, ArtifactRef> masks =
+                video.choice().orElse(VideoSource.Choice.DEFAULT).masks();
+        return List.of(
+                video.settings(),
+                masks.values().stream().map(ArtifactRef::sha256).toList(),
+                video.frameList().map(ArtifactRef::sha256),
+                video.prompts().isPresent());
     }
 
     private static String state(Location place, VideoIndex index) {

@@ -1,5 +1,6 @@
 /**
- * An output that outlives its jobs. {@link io.flowcut.activities.collection.PublishedLabels} finds the videos that it holds, and
- * {@link io.flowcut.activities.collection.CollectionMerge} joins them with those of a job. Neither reads a video, which may have expired.
+ * An output that outlives its jobs. A {@link io.flowcut.activities.collection.OutputSnapshot} is one version of it, in the format of any release.
+ * {@link io.flowcut.activities.collection.VideoIdentities} recognises its videos among the inputs of a job, and
+ * {@link io.flowcut.activities.collection.CollectionMerge} joins them with the results of that job. None needs the file of an earlier video, which may have expired.
  */
 package io.flowcut.activities.collection;

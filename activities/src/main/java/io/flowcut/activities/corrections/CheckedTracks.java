@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
@@ -24,6 +25,7 @@ import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,11 +39,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +73,12 @@ public final class CheckedTracks {
 
     private final Set<String> appliedDigests = new HashSet<>();
     private final Set<String> appliedClasses = new HashSet<>();
+    /** The files that have tracks which lie outside of all labelled parts of their video. */
+    private final Set<String> partlyUnshown = new HashSet<>();
+
+    /** As {@link CorrectionState} has them. */
+    private final Map<String, String> written = new HashMap<>();
+
     private @Nullable Function<VideoResult, Optional<VideoResult>> standIn;
     private ClassList classes;
     private ClassList writtenClasses;
@@ -188,16 +194,16 @@ public final class CheckedTracks {
         return names(video).stream().filter(files(video)::contains).findFirst();
     }
 
-    /** The file that a video's edits go to: its own, that of a copy, or that of its earlier id unless other parts may have had that id. */
+    /**
+     * The file that a video's edits go to: its own, or that of a copy. The file of an id that is labelled no more may be that of another region or
+     * range, which can come back. So its tracks are only borrowed.
+     */
     private Optional<String> own(VideoInfo video) {
-        return named(video).or(() -> {
-            List<VideoInfo> copies = parts.copiesOf(video);
-            boolean alone = copies.size() == parts.of(video).size();
-            Stream<String> ofCopies =
-                    copies.stream().flatMap(copy -> named(copy).stream()).sorted();
-            return Stream.concat(ofCopies, alone ? files(video).stream() : Stream.empty())
-                    .findFirst();
-        });
+        return named(video)
+                .or(() -> parts.copiesOf(video).stream()
+                        .flatMap(copy -> named(copy).stream())
+                        .sorted()
+                        .findFirst());
     }
 
     /** The part of a video that a file is named after; empty where that is labelled no more. */
@@ -209,7 +215,7 @@ public final class CheckedTracks {
 
     private SharedCorrections shared(VideoInfo video) {
         if (!has(video)) {
-            return new SharedCorrections(Optional.empty(), Map.of(), (file, masks) -> false);
+            return new SharedCorrections(Optional.empty(), Map.of(), masks -> false);
         }
         Optional<String> own = own(video);
         Set<String> names = new HashSet<>(files(video));
@@ -220,11 +226,18 @@ public final class CheckedTracks {
         }
         Map<String, Corrections> others = new TreeMap<>();
         names.forEach(name -> others.put(name, read(name).corrections()));
-        // A track that no part would show is not lost from sight.
-        BiPredicate<String, List<TrackMask>> belongs = (file, masks) -> parts.meets(video, masks)
-                || (owner(file, video).isEmpty()
-                        && parts.of(video).stream().noneMatch(part -> parts.meets(part, masks)));
-        return new SharedCorrections(own.map(name -> read(name).corrections()), others, belongs);
+        others.forEach((name, corrections) -> {
+            if (owner(name, video).isEmpty()
+                    && corrections.tracks().stream().anyMatch(track -> !isInAPart(video, track.masks()))) {
+                partlyUnshown.add(name);
+            }
+        });
+        return new SharedCorrections(
+                own.map(name -> read(name).corrections()), others, masks -> parts.meets(video, masks));
+    }
+
+    private boolean isInAPart(VideoInfo video, List<TrackMask> masks) {
+        return parts.of(video).stream().anyMatch(part -> parts.meets(part, masks));
     }
 
     /** The corrections of a video, which may be none. */
@@ -300,8 +313,29 @@ public final class CheckedTracks {
             writtenClasses = classes;
             classes.write(files, folder);
         }
-        unwritten.forEach((name, content) -> content.write(files, folder.resolve(name + ENDING)));
+        unwritten.forEach((name, content) -> {
+            byte[] json = Json.bytes(content);
+            files.write(folder.resolve(name + ENDING), out -> out.write(json));
+            written.put(name + ENDING, CorrectionState.digest(json));
+        });
         unwritten.clear();
+    }
+
+    Map<String, String> written() {
+        return written;
+    }
+
+    /** The digests of the videos that some files correct, given the names of these files with their endings. */
+    public Set<String> videosOf(Set<String> names) {
+        return stored.entrySet().stream()
+                .filter(file -> names.contains(file.getKey() + ENDING))
+                .map(file -> file.getValue().video().digest())
+                .collect(Collectors.toSet());
+    }
+
+    /** The classes that label lists have given, in their order. */
+    public List<String> listedClasses() {
+        return classes.classes();
     }
 
     /** All classes in the order of their numbers; those that no label list had come last, in alphabetical order. */
@@ -428,19 +462,25 @@ public final class CheckedTracks {
         }
     }
 
-    /** A warning for each file that {@link #applyToAll} had no video for. */
-    public List<String> unapplied() {
-        List<String> warnings = new ArrayList<>();
-        stored.forEach((name, file) -> {
-            Video video = file.video();
-            if (!appliedDigests.contains(video.digest())) {
-                String cause = video.equals(Video.UNKNOWN)
-                        ? "nothing tells which video they were made on; import their CVAT file again"
-                        : "no labelled video has the content that " + video.uri() + " had";
-                warnings.add(OutputNames.CHECKED + "/" + name + ENDING + ": the corrections are kept but not applied: "
-                        + cause);
-            }
-        });
+    /** A warning for each file that {@link #applyToAll} had no video for, or for some of whose tracks it had none. */
+    public List<Warning> unapplied() {
+        List<Warning> warnings = new ArrayList<>();
+        stored.forEach((name, file) -> whyUnapplied(name, file.video())
+                .map(cause -> OutputNames.CHECKED + "/" + name + ENDING + ": the corrections are kept but not applied: "
+                        + cause)
+                .ifPresent(message -> warnings.add(Warning.ofOutput(Warning.UNAPPLIED_CORRECTIONS, message))));
         return warnings;
+    }
+
+    private Optional<String> whyUnapplied(String name, Video video) {
+        if (video.equals(Video.UNKNOWN)) {
+            return Optional.of("nothing tells which video they were made on; import their CVAT file again");
+        }
+        if (!appliedDigests.contains(video.digest())) {
+            return Optional.of("no labelled video has the content that " + video.uri() + " had");
+        }
+        return partlyUnshown.contains(name)
+                ? Optional.of("some lie outside of what is labelled of " + video.uri())
+                : Optional.empty();
     }
 }

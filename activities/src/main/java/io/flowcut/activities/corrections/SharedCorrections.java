@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +28,7 @@ final class SharedCorrections {
     /** The removals of the other parts, each with the form in which this one has it. */
     private final Map<Removal, Removal> removals = new LinkedHashMap<>();
 
-    private final BiPredicate<String, List<TrackMask>> belongs;
+    private final Predicate<List<TrackMask>> belongs;
 
     /** Its own, and the borrowed ones as they are shown. */
     private final List<CheckedTrack> tracks;
@@ -41,8 +40,7 @@ final class SharedCorrections {
      * @param others by the name of their file
      * @param belongs whether masks of such a file are shown here
      */
-    SharedCorrections(
-            Optional<Corrections> own, Map<String, Corrections> others, BiPredicate<String, List<TrackMask>> belongs) {
+    SharedCorrections(Optional<Corrections> own, Map<String, Corrections> others, Predicate<List<TrackMask>> belongs) {
         this.own = own;
         this.others = others;
         this.belongs = belongs;
@@ -50,7 +48,7 @@ final class SharedCorrections {
         Set<Integer> ids = Corrections.numbers(tracks);
         others.forEach((file, corrections) -> {
             Set<String> shown = corrections.removed().stream()
-                    .filter(masks -> belongs.test(file, masks))
+                    .filter(masks -> belongs.test(masks))
                     .map(Corrections::digest)
                     .collect(Collectors.toSet());
             corrections
@@ -61,7 +59,7 @@ final class SharedCorrections {
                 Track track = stored.track();
                 // Where parts overlap, people may have checked one object in each.
                 List<TrackMask> masks = earlier.without(track.masks());
-                if (!masks.isEmpty() && belongs.test(file, masks)) {
+                if (!masks.isEmpty() && belongs.test(masks)) {
                     int id = ids.add(track.id()) ? track.id() : Corrections.free(ids);
                     CheckedTrack here = stored.with(new Track(id, track.score(), masks));
                     tracks.add(here);
@@ -148,7 +146,7 @@ final class SharedCorrections {
         List<List<TrackMask>> restored =
                 new ArrayList<>(others.getOrDefault(file, Corrections.NONE).removed());
         restored.removeAll(edited.removed());
-        restored.removeIf(masks -> !belongs.test(file, masks) && !before.contains(Corrections.digest(masks)));
+        restored.removeIf(masks -> !belongs.test(masks) && !before.contains(Corrections.digest(masks)));
         List<List<TrackMask>> removed = new ArrayList<>(stored.removed());
         removed.removeAll(restored);
         return new Corrections(kept, removed, left, stored.edges(), recorded);

@@ -19,6 +19,7 @@ import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.Warning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,11 +46,6 @@ public record DoubtFinder(
 
     private static final String NOTHING_MOVES =
             "nothing moves in the scene, so no object was found. For objects that stand still, such as parked cars, use --detector or --prompts";
-
-    /** Whether a video that {@link #describe} gave has no tracks because nothing moves in it. */
-    public static boolean nothingMovesIn(VideoInfo video) {
-        return video.warnings().contains(NOTHING_MOVES);
-    }
 
     /**
      * The video with the doubts about the finished tracks of all proposers, the most severe first. One that has neither tracks nor doubts says why.
@@ -80,7 +76,9 @@ public record DoubtFinder(
                 .hex();
         List<Doubt> doubts =
                 List.of(StoredJson.computeIfAbsent(host.store(), key, Doubt[].class, () -> compute(tracks, judged)));
-        return count == 0 && doubts.isEmpty() ? video.withWarning(NOTHING_MOVES) : video.withDoubts(doubts);
+        return count == 0 && doubts.isEmpty()
+                ? video.withWarning(Warning.NOTHING_MOVES, NOTHING_MOVES)
+                : video.withDoubts(doubts);
     }
 
     /** @param method the strongest proposer whose objects are no person's choice */

@@ -2,6 +2,7 @@ package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.collection.ClassNumbers;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.CollectionChanges;
@@ -10,6 +11,7 @@ import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -19,7 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * Puts the labels together from the artifacts of all videos, one video at a time: annotations.json and segments.json, or the
@@ -31,6 +33,10 @@ public final class DatasetAssembly {
     private final long wholeBytes;
     private EarlierBatches earlier = EarlierBatches.NONE;
     private CollectionChanges changes = CollectionChanges.NONE;
+    private ClassNumbers numbers = ClassNumbers.NEW;
+
+    /** Labels that were written, and what they were made from. Whoever publishes them keeps the manifest in the store. */
+    public record Assembled(DatasetResult result, RunManifest manifest) {}
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
         this(store, names, VideoParts.EARLIER_HEAP);
@@ -54,10 +60,15 @@ public final class DatasetAssembly {
         return this;
     }
 
+    public DatasetAssembly numbering(ClassNumbers classes) {
+        numbers = classes;
+        return this;
+    }
+
     /** Writes a dataset whose labels were made as the configuration says. */
-    public DatasetResult process(
+    public Assembled process(
             AssembleRequest request, OutputFolder output, CheckedTracks checked, StepProgress progress) {
-        return process(request, Provenance.of(request.config()).toString(), output, checked, progress);
+        return process(request, Provenance.of(request.config()), output, checked, progress);
     }
 
     /**
@@ -67,9 +78,9 @@ public final class DatasetAssembly {
      * @param progress is told the videos, tracks and segments that were written
      * @throws FlowCutException of type BadInput when no video was labelled
      */
-    public DatasetResult process(
+    public Assembled process(
             AssembleRequest request,
-            String labelledBy,
+            Provenance labelledBy,
             OutputFolder output,
             CheckedTracks checked,
             StepProgress progress) {
@@ -82,19 +93,18 @@ public final class DatasetAssembly {
                 outcome.result().ifPresent(totals::warnOfHiddenTracks);
             }
         });
-        totals.requireLabelled(request.name());
+        // The first night of a collection may have no video.
+        if (!totals.isEmpty() || changes.appended() == null) {
+            totals.requireLabelled(request.name());
+        }
         Iterable<VideoResult> videos = outcomes.labelled(corrected);
         checked.write();
         checked.unapplied().forEach(totals::warnFirst);
         output.tidy("");
         String namedBy = totals.naming().map(Naming::model).orElse(null);
-        List<String> classes = totals.naming()
-                .map(naming -> checked.classesAfter(
-                        Stream.concat(changes.firstClasses().stream(), totals.classes(store).stream())
-                                .toList(),
-                        request.config().classes().keepUnnamed()))
-                .orElseGet(checked::classes);
-        Provenance ofAll = Provenance.of(changes.labelledByOr(labelledBy));
+        List<String> classes =
+                classes(totals, checked, request.config().classes().keepUnnamed());
+        Provenance ofAll = changes.labelledByOr(labelledBy);
         String method = (totals.hasPrompts() ? ofAll.withPrompts() : ofAll).toString();
         LabelHeader header = new LabelHeader(request.name(), method, namedBy, classes);
         String labels;
@@ -109,9 +119,26 @@ public final class DatasetAssembly {
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);
         }
         // What was found comes first: flowcut import starts from there.
-        RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
-                .with(changes, totals.tracksByBatch())
-                .write(store);
-        return totals.result(corrected, labels, classes);
+        RunManifest manifest = RunManifest.of(
+                        request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
+                .with(changes)
+                .with(totals.tracksByBatch(), totals.warnings());
+        return new Assembled(totals.result(corrected, labels, classes), manifest);
+    }
+
+    private List<String> classes(DatasetTotals totals, CheckedTracks checked, boolean keepsUnnamed) {
+        if (totals.naming().isEmpty()) {
+            return numbers.of(checked.listedClasses(), checked.classes());
+        }
+        List<String> listed = totals.classes(store);
+        return numbers.of(listed, checked.classesAfter(listed, keepsUnnamed));
+    }
+
+    /** Counts labels that were written earlier. */
+    public static DatasetResult describe(ArtifactStore store, RunManifest written, Optional<ClassCounts> classes) {
+        DatasetTotals totals = new DatasetTotals();
+        new Outcomes(store).from(0, written.corrected()).forEach(totals::add);
+        DatasetResult counted = totals.result(written.corrected(), written.digest(), List.of());
+        return counted.with(counted.outcomes(), counted.digest(), counted.stats(), classes);
     }
 }

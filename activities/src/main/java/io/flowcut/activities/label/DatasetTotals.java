@@ -12,6 +12,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ final class DatasetTotals {
     private static final int MAX_LISTED = 100;
 
     private final List<FailedVideo> failures = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Warning> warnings = new ArrayList<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
     private final Map<String, Long> byClass = new HashMap<>();
     private final Map<String, Map<String, Long>> byBatch = new TreeMap<>();
@@ -56,7 +57,7 @@ final class DatasetTotals {
     }
 
     private void add(VideoResult video) {
-        String videoId = video.videoId();
+
         frames += video.info().labelled().count();
         masks += video.maskCount();
         tracks += video.trackCount();
@@ -68,7 +69,7 @@ final class DatasetTotals {
         leftOut += video.naming().map(Naming::leftOut).orElse(0);
         if (video.kept().isEmpty()) {
             video.stats().forEach(step -> stats.merge(step.step(), step, StepStats::plus));
-            video.info().warnings().forEach(warning -> warn(videoId + ": " + warning));
+            video.info().warningsAsData().forEach(this::warn);
         } else {
             unnamed |= video.origin().orElseThrow().settings().containsKey("classes.keepUnnamed");
         }
@@ -77,7 +78,10 @@ final class DatasetTotals {
     /** A PNG has no room for all ids. */
     void warnOfHiddenTracks(VideoResult video) {
         if (video.trackCount() > MaskExport.MAX_ID) {
-            warn(video.videoId() + ": " + video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID);
+            warn(Warning.ofVideo(
+                    Warning.HIDDEN_TRACKS,
+                    video.videoId(),
+                    video.trackCount() + " tracks; masks/ shows the best " + MaskExport.MAX_ID));
         }
     }
 
@@ -115,7 +119,7 @@ final class DatasetTotals {
     }
 
     /** A warning that no number of warnings about videos crowds out. */
-    void warnFirst(String warning) {
+    void warnFirst(Warning warning) {
         if (first < MAX_LISTED) {
             warnings.add(first++, warning);
         } else {
@@ -123,12 +127,16 @@ final class DatasetTotals {
         }
     }
 
-    private void warn(String warning) {
+    private void warn(Warning warning) {
         if (warnings.size() < MAX_LISTED) {
             warnings.add(warning);
         } else {
             unlistedWarnings++;
         }
+    }
+
+    boolean isEmpty() {
+        return videos == 0;
     }
 
     /** @throws FlowCutException of type BadInput when no video has a result */
@@ -146,13 +154,17 @@ final class DatasetTotals {
         }
     }
 
+    List<Warning> warnings() {
+        List<Warning> listed = new ArrayList<>(warnings);
+        if (unlistedWarnings > 0) {
+            listed.add(Warning.ofOutput(Warning.OTHER, unlistedWarnings + " more warnings"));
+        }
+        return listed;
+    }
+
     DatasetResult result(ArtifactRef outcomes, String digest, List<String> classes) {
         Map<String, Long> counted = new LinkedHashMap<>();
         classes.forEach(name -> counted.put(name, byClass.getOrDefault(name, 0L)));
-        List<String> listed = new ArrayList<>(warnings);
-        if (unlistedWarnings > 0) {
-            listed.add(unlistedWarnings + " more warnings");
-        }
         return new DatasetResult(
                 outcomes,
                 digest,
@@ -164,7 +176,7 @@ final class DatasetTotals {
                 segments,
                 failures,
                 List.copyOf(stats.values()),
-                listed,
+                Warning.messages(warnings()),
                 naming.map(first -> new ClassCounts(first.model(), counted, leftOut)));
     }
 }

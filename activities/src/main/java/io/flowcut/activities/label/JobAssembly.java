@@ -5,13 +5,18 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.collection.ClassNumbers;
 import io.flowcut.activities.collection.CollectionMerge;
-import io.flowcut.activities.collection.PublishedLabels;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.CorrectionState;
+import io.flowcut.activities.label.DatasetAssembly.Assembled;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -24,55 +29,70 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last step before publishing: joins the videos of a job with those that its output keeps, and writes what the output lacks of their labels. */
-record JobAssembly(
+/** The last step before publishing: joins the videos of a job with a snapshot of its output, and stages what the output lacks of their labels. */
+public record JobAssembly(
         ArtifactStore store, FrameNames names, FileSystem files, AssembleRequest request, StepProgress progress) {
-
     private static final Logger LOG = LoggerFactory.getLogger(JobAssembly.class);
 
     DatasetResult process() {
-        if (!StagingFolder.isOne(request.output())) {
-            return write(
-                    new CollectionMerge.Merged(request.outcomes(), CollectionChanges.NONE, /* keepsVideos= */ false),
-                    Optional.empty());
+        if (StagingFolder.isOne(request.output())) {
+            return stageOn(new OutputSnapshot(files, store, output())).result();
         }
-        PublishedLabels published = new PublishedLabels(files, store, output());
+        // A job of 0.5.0 or earlier writes straight to its output, so its labels are published now.
+        Assembled written = write(
+                new CollectionMerge.Merged(request.outcomes(), CollectionChanges.NONE, /* keepsVideos= */ false),
+                Optional.empty());
+        written.manifest().write(store);
+        return written.result();
+    }
+
+    /** Stages the labels that follow a snapshot, in place of any that the job has staged before. */
+    public StagedAssembly stageOn(OutputSnapshot base) {
+        Assembled next;
         try {
-            return mergeWith(published);
+            next = mergeWith(base);
         } catch (FlowCutException e) {
-            if (e.type() != ErrorType.LOST_ARTIFACT || published.isEmpty()) {
+            if (e.type() != ErrorType.LOST_ARTIFACT || base.isEmpty()) {
                 throw e;
             }
             // Beginning again would bring back the job's own results, but not those of earlier jobs.
             LOG.info("{}; the results of the earlier videos are checked", e.getMessage());
-            published.checkTheStore();
-            return mergeWith(published);
+            base.checkTheStore();
+            next = mergeWith(base);
         }
+        new GcRoots(store).keepStaged(next.manifest(), request.outcomes());
+        StagedAssembly staged = new StagedAssembly(base.version(), request.outcomes(), next.result(), next.manifest());
+        staged.write(files, Location.of(request.output()));
+        return staged;
     }
 
     private Location output() {
         return Location.of(RunManifest.published(request.output()));
     }
 
-    private DatasetResult mergeWith(PublishedLabels published) {
-        CollectionMerge merge =
-                new CollectionMerge(store, published, request.config(), progress.tally("videos listed"));
-        return write(merge.process(request.outcomes()), Optional.of(published));
+    private Assembled mergeWith(OutputSnapshot base) {
+        CollectionMerge merge = new CollectionMerge(store, base, request.config(), progress.tally("videos listed"));
+        return write(merge.process(request.outcomes()), Optional.of(base));
     }
 
-    /** @param published empty where the job writes straight to its output */
-    private DatasetResult write(CollectionMerge.Merged merged, Optional<PublishedLabels> published) {
+    /** @param base empty where the job writes straight to its output */
+    private Assembled write(CollectionMerge.Merged merged, Optional<OutputSnapshot> base) {
         boolean packed = request.config().dataset().packed();
         Location place = Location.of(request.output());
         PackedFolder staged = new PackedFolder(files, place);
-        EarlierBatches batches = published
-                .filter(labels -> packed && !labels.isEmpty())
-                .map(labels -> EarlierBatches.of(new PackedFolder(files, output()), labels.run()))
+        EarlierBatches batches = base.filter(labels -> packed && !labels.isEmpty())
+                .map(labels -> EarlierBatches.of(new PackedFolder(files, output()), labels.manifest()))
                 .orElse(EarlierBatches.NONE);
+        ClassNumbers.Change change = request.config().dataset().append()
+                ? ClassNumbers.Change.OF_A_COLLECTION
+                : ClassNumbers.Change.REPLACEMENT;
+        // It is read first, so that a correction which is saved meanwhile counts as missing.
+        CorrectionState corrections = CorrectionState.read(files, output());
         CheckedTracks checked = new CheckedTracks(files, request.output(), store, merged.outcomes());
-        DatasetResult result = new DatasetAssembly(store, names)
+        Assembled assembled = new DatasetAssembly(store, names)
                 .reusing(progress.attempt() > 1 ? batches.and(staged.parts()) : batches)
                 .after(merged.changes())
+                .numbering(new ClassNumbers(base.map(OutputSnapshot::classes).orElse(List.of()), change))
                 .process(
                         new AssembleRequest(request.name(), merged.outcomes(), request.config(), request.output()),
                         new OutputFolder(files, request.output()),
@@ -83,15 +103,17 @@ record JobAssembly(
             staged.removeEarlierLabels();
         } else {
             removedMasks = new MaskStaging(store, names, files, request.output())
-                    .complete(result, checked, published, progress);
+                    .complete(assembled.result(), checked, base, progress);
             staged.remove();
         }
         if (removedMasks.isPresent()
                 || merged.keepsVideos()
                 || !batches.finished().isEmpty()) {
-            new StagedChanges(published.orElseThrow().digest(), removedMasks)
+            new StagedChanges(base.orElseThrow().digest(), removedMasks)
                     .stage(files, place, packed ? OutputNames.PACKED : OutputNames.ANNOTATIONS);
         }
-        return result;
+        return new Assembled(
+                assembled.result(),
+                assembled.manifest().withCorrections(corrections.after(checked).files()));
     }
 }

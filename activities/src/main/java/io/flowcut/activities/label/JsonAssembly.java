@@ -22,6 +22,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
 import java.io.IOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -49,7 +50,7 @@ final class JsonAssembly {
     /** Of long videos alone; there may be millions of others. */
     private final Map<String, List<FrameRange>> partsByVideo = new HashMap<>();
 
-    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<Warning> warnings = new LinkedHashSet<>();
 
     /**
      * @param wholeBytes the tracks of a video stay whole as long as its masks take no more bytes of memory
@@ -139,6 +140,7 @@ final class JsonAssembly {
                 .count();
         if (cut > 0) {
             warn(
+                    Warning.DIVIDED_TRACKS,
                     video,
                     cut + " tracks are in several parts of " + OutputNames.ANNOTATIONS
                             + "; count only annotations that are not marked \"continued\"");
@@ -146,8 +148,8 @@ final class JsonAssembly {
         return parts;
     }
 
-    private void warn(VideoResult video, String warning) {
-        warnings.add(video.videoId() + ": " + warning);
+    private void warn(String kind, VideoResult video, String text) {
+        warnings.add(Warning.ofVideo(kind, video.videoId(), text));
     }
 
     private void writeTracks(YouTubeVisWriter writer) {
@@ -166,6 +168,7 @@ final class JsonAssembly {
         VideoInfo info = video.info();
         if (info.source().prompts().isPresent() && track.id() > MaskExport.MAX_ID) {
             warn(
+                    Warning.HIDDEN_TRACKS,
                     video,
                     "tracks keep the ids of their prompts, and masks/ has no room for those above "
                             + MaskExport.MAX_ID);

@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.collection.PublishedLabels;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
@@ -63,8 +63,8 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
         return StagingFolder.isOne(target())
                 && files.isFile(published().resolve(OutputNames.SEGMENTS))
                 && RunManifest.beside(files, published())
-                        .map(run -> FOUND_EARLIER.get(run.found(), found -> PublishedLabels.masksIn(store, found)))
-                        .filter(masks -> masks.contains(PublishedLabels.masksOf(video)))
+                        .map(run -> FOUND_EARLIER.get(run.found(), found -> OutputSnapshot.masksIn(store, found)))
+                        .filter(masks -> masks.contains(OutputSnapshot.masksOf(video)))
                         .isPresent();
     }
 
@@ -76,7 +76,7 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
      * @return empty where all masks were written; otherwise the videos whose published masks are to go
      */
     Optional<List<String>> complete(
-            DatasetResult result, CheckedTracks checked, Optional<PublishedLabels> earlier, StepProgress progress) {
+            DatasetResult result, CheckedTracks checked, Optional<OutputSnapshot> earlier, StepProgress progress) {
         if (!target().equals(output)) {
             // What older workers have staged would be published in place of all masks.
             files.deleteAll(Location.of(output).resolve(OutputNames.MASKS));
@@ -87,7 +87,7 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
         Predicate<VideoResult> stays = unchanged(earlier.filter(any -> StagingFolder.isOne(target())), progress);
         Set<String> others = new HashSet<>(written.videos());
         Set<String> removed = new TreeSet<>();
-        earlier.ifPresent(labels -> labels.videos().forEach(video -> removed.add(video.videoId())));
+        earlier.ifPresent(labels -> removed.addAll(labels.idsInTheFiles()));
         boolean anyStays = false;
         StepProgress compared = progress.tally("folders of masks checked");
         for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
@@ -112,26 +112,26 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
             }
             compared.finished(0);
         }
-        if (!others.isEmpty()) {
+        if (!others.isEmpty() && !StagingFolder.isOne(target())) {
             // The folder may hold masks of the user's own.
             others.retainAll(KnownVideos.read(files, published())
                     .orElseGet(KnownVideos::new)
                     .ids());
-            others.forEach(this::deleteMasks);
         }
+        others.forEach(this::deleteMasks);
         return anyStays ? Optional.of(List.copyOf(removed)) : Optional.empty();
     }
 
     /** Tells the videos whose masks are published, whole and untouched. */
-    private Predicate<VideoResult> unchanged(Optional<PublishedLabels> earlier, StepProgress progress) {
-        Optional<Instant> time = earlier.flatMap(PublishedLabels::written);
+    private Predicate<VideoResult> unchanged(Optional<OutputSnapshot> earlier, StepProgress progress) {
+        Optional<Instant> time = earlier.flatMap(OutputSnapshot::written);
         if (time.isEmpty() || !files.isFile(published().resolve(OutputNames.SEGMENTS))) {
             return video -> false;
         }
         Set<String> masks = earlier.orElseThrow().masks();
         Supplier<WrittenMasks> there = Suppliers.memoize(() -> new WrittenMasks(files, published(), progress))::get;
         return video ->
-                masks.contains(PublishedLabels.masksOf(video)) && there.get().areWholeSince(video.info(), time.get());
+                masks.contains(OutputSnapshot.masksOf(video)) && there.get().areWholeSince(video.info(), time.get());
     }
 
     private void deleteMasks(String video) {

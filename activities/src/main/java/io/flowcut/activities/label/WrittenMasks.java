@@ -72,7 +72,7 @@ public final class WrittenMasks {
     }
 
     /** The ids of all videos that have masks. */
-    Set<String> videos() {
+    public Set<String> videos() {
         return Set.copyOf(folders.keySet());
     }
 }

@@ -4,12 +4,11 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.flowcut.workflows.config.PipelineConfig;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What made some labels. Outputs of every release say it as the text {@code labelledBy}. This class alone writes and reads that text, and finds
- * the {@link ProposerTraits} of the proposers in it.
+ * What made some labels: the methods that found the objects, and the networks that made their masks. Outputs and datasets of every release store it as the
+ * text {@code labelledBy}, which this class alone writes and reads.
  */
 public final class Provenance {
     private static final String AND = " and ";
@@ -30,57 +29,53 @@ public final class Provenance {
         TRAINED_MODEL
     }
 
-    private final String text;
+    private final List<String> finders;
+    private final List<String> maskNetworks;
 
-    private Provenance(String text) {
-        this.text = text;
+    private Provenance(List<String> finders, List<String> maskNetworks) {
+        this.finders = finders;
+        this.maskNetworks = maskNetworks;
     }
 
+    /** Reads the stored text. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Provenance of(String labelledBy) {
-        return new Provenance(labelledBy);
+        String[] sides = labelledBy.split(MASKS_BY, 2);
+        return new Provenance(names(sides[0]), names(sides.length > 1 ? sides[1] : ""));
     }
 
-    /** That of a run: what finds the objects, and the network that makes their masks, where one is named. */
+    private static List<String> names(String joined) {
+        return Stream.of(joined.split(AND, -1)).filter(name -> !name.isEmpty()).toList();
+    }
+
+    /** The provenance of a job's labels: what finds the objects, and the network that makes their masks, where one is named. */
     public static Provenance of(PipelineConfig config) {
-        String found = ProposerTraits.requestedBy(config).stream()
-                .map(proposer -> proposer.label(config))
-                .collect(Collectors.joining(AND));
-        return of(
-                config.outline().byNetwork()
-                        ? found + MASKS_BY + config.outline().name()
-                        : found);
+        return new Provenance(
+                ProposerTraits.requestedBy(config).stream()
+                        .map(proposer -> proposer.label(config))
+                        .toList(),
+                config.outline().byNetwork() ? List.of(config.outline().name()) : List.of());
     }
 
-    /** The same for a run in which a list may have given single videos their prompts. */
+    /** This provenance for a job in which a list has given single videos their prompts. */
     public Provenance withPrompts() {
-        return has(Source.PROMPTS) ? this : of(PipelineConfig.PROMPTS + AND + text);
+        return has(Source.PROMPTS) ? this : new Provenance(List.of(PipelineConfig.PROMPTS), List.of()).and(this);
     }
 
-    /** That of labels of which some were made in this way, and some in another. */
+    /** The provenance of labels of which some were made in this way, and some in another. */
     public Provenance and(Provenance other) {
-        String finders = joined(0, other);
-        String masks = joined(1, other);
-        return of(masks.isEmpty() ? finders : finders + MASKS_BY + masks);
+        return new Provenance(union(finders, other.finders), union(maskNetworks, other.maskNetworks));
     }
 
-    private String joined(int side, Provenance other) {
-        return Stream.concat(names(side), other.names(side)).distinct().collect(Collectors.joining(AND));
-    }
-
-    /** The names before {@link #MASKS_BY}, or after it. */
-    private Stream<String> names(int side) {
-        return Stream.of(text.split(MASKS_BY, 2))
-                .skip(side)
-                .limit(1)
-                .flatMap(names -> Stream.of(names.split(AND, -1)))
-                .filter(name -> !name.isEmpty());
+    private static List<String> union(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
     /** The strongest first. A label that none knows is the name of a network for features, and counts as that of the weakest. */
     public List<ProposerTraits> proposers() {
         List<ProposerTraits> all = ProposerTraits.ALL;
-        List<ProposerTraits> named = names(0).filter(label -> !label.equals(ANNOTATED))
+        List<ProposerTraits> named = finders.stream()
+                .filter(label -> !label.equals(ANNOTATED))
                 .map(label -> all.stream()
                         .filter(one -> one.isCalled(label))
                         .findFirst()
@@ -90,8 +85,8 @@ public final class Provenance {
     }
 
     public boolean has(Source source) {
-        return (source == Source.ANNOTATED_DATASET && names(0).anyMatch(ANNOTATED::equals))
-                || (source == Source.SUPERVISED_NETWORK && names(1).findAny().isPresent())
+        return (source == Source.ANNOTATED_DATASET && finders.contains(ANNOTATED))
+                || (source == Source.SUPERVISED_NETWORK && !maskNetworks.isEmpty())
                 || proposers().stream().anyMatch(proposer -> proposer.source() == source);
     }
 
@@ -110,6 +105,7 @@ public final class Provenance {
     @JsonValue
     @Override
     public String toString() {
-        return text;
+        String found = String.join(AND, finders);
+        return maskNetworks.isEmpty() ? found : found + MASKS_BY + String.join(AND, maskNetworks);
     }
 }

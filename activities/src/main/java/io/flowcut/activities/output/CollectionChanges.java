@@ -1,39 +1,65 @@
 package io.flowcut.activities.output;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.video.Warning;
+import io.flowcut.workflows.video.WarningTexts;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a job has changed in the videos of its output, and what the videos that it has kept mean for the labels as a whole.
  *
  * @param appended null unless the job has appended
- * @param warnings name the videos whose labels have left the output, and the skipped ones that have kept theirs
+ * @param warnings the messages of {@code warningDetails}, for workers of 0.7.0
  * @param labelledBy the methods of all videos together; empty where no video was kept
- * @param firstClasses the classes that keep their numbers
+ * @param firstClasses the classes that the collection had before, for workers of 0.7.0
+ * @param warningDetails name the videos whose labels have left the output, and the skipped ones that have kept theirs
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record CollectionChanges(
-        @Nullable AppendedVideos appended, List<String> warnings, String labelledBy, List<String> firstClasses) {
-
-    public static final CollectionChanges NONE = new CollectionChanges(null, List.of(), "", List.of());
+        @Nullable AppendedVideos appended,
+        List<String> warnings,
+        String labelledBy,
+        List<String> firstClasses,
+        List<Warning> warningDetails) {
+    public static final CollectionChanges NONE = of(null, List.of(), "", List.of());
 
     private static final int NAMED = 10;
 
-    /** The warning for videos whose labels have left an output. */
-    public static String removal(Collection<String> videos, String cause) {
-        return "removed the labels of " + Markdown.count(videos.size(), "video") + " " + cause + ": "
-                + String.join(", ", videos);
+    public CollectionChanges {
+        warningDetails = warningDetails == null ? WarningTexts.read(warnings) : List.copyOf(warningDetails);
     }
 
-    /** The same after a person has removed some videos. The earlier warnings may name them, and go. */
-    public CollectionChanges without(List<String> videos) {
-        return videos.isEmpty()
+    public static CollectionChanges of(
+            @Nullable AppendedVideos appended, List<Warning> warnings, String labelledBy, List<String> firstClasses) {
+        return new CollectionChanges(appended, Warning.messages(warnings), labelledBy, firstClasses, warnings);
+    }
+
+    /** These changes after a person has removed some videos. The earlier warnings may name those videos, so they go. */
+    public CollectionChanges afterRemoving(int videos) {
+        String message = "removed the labels of " + Markdown.count(videos, "video") + " on request";
+        return videos == 0
                 ? this
-                : new CollectionChanges(appended, List.of(removal(videos, "on request")), labelledBy, firstClasses);
+                : of(
+                        appended,
+                        List.of(Warning.ofOutput(Warning.REMOVED_ON_REQUEST, message)),
+                        labelledBy,
+                        firstClasses);
+    }
+
+    public CollectionChanges with(List<Warning> more) {
+        return of(
+                appended, Stream.concat(warningDetails.stream(), more.stream()).toList(), labelledBy, firstClasses);
+    }
+
+    /** Whether a person has removed videos since the job. */
+    public boolean hasRemovalOnRequest() {
+        return warningDetails.stream().anyMatch(warning -> warning.is(Warning.REMOVED_ON_REQUEST));
     }
 
     /** Some videos for a line on a terminal, such as {@code a, b, c and 12 more}. */
@@ -43,7 +69,7 @@ public record CollectionChanges(
     }
 
     /** How the labels were made, given the method of the job. */
-    public String labelledByOr(String ofTheJob) {
-        return labelledBy.isEmpty() ? ofTheJob : labelledBy;
+    public Provenance labelledByOr(Provenance ofTheJob) {
+        return labelledBy.isEmpty() ? ofTheJob : Provenance.of(labelledBy);
     }
 }

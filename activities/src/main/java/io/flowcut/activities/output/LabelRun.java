@@ -1,8 +1,10 @@
 package io.flowcut.activities.output;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -11,16 +13,22 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.video.probe.MovedVideos;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoOrigin;
+import io.flowcut.workflows.video.Warning;
+import io.flowcut.workflows.video.WarningTexts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,18 +38,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What later steps need to know of a labelling run: the fields of its run.json that are read. Of every video one {@link
- * SourceVideo} is held, some 200 bytes.
+ * The one reader of run.json, in the format of any release. Of every video one {@link SourceVideo} is held, some 200 bytes.
  *
  * @param labelledBy how the labels were made
+ * @param startedAt when the last job started, ISO 8601 in UTC
+ * @param appended null unless the last job has appended
+ * @param classes null where tracks were not named
  * @param estimate from a review; null where there is none
+ * @param promptsPath empty without prompts, and in releases up to 0.3.0
+ * @param warningDetails the warnings as data
  */
 public record LabelRun(
+        String name,
         Provenance labelledBy,
+        String startedAt,
+        double seconds,
+        @Nullable AppendedVideos appended,
+        @Nullable ClassCounts classes,
+        String promptsPath,
+        int duplicateRows,
         Digests digests,
         Config config,
         List<SourceVideo> videos,
-        @Nullable Estimate estimate) {
+        @Nullable Estimate estimate,
+        List<String> warnings,
+        List<Warning> warningDetails) {
     private static final Logger LOG = LoggerFactory.getLogger(LabelRun.class);
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -49,6 +70,11 @@ public record LabelRun(
 
     public LabelRun {
         require("labelledBy, digests, config or videos", labelledBy, digests, config, videos);
+        name = name == null ? "" : name;
+        startedAt = startedAt == null ? "" : startedAt;
+        promptsPath = promptsPath == null ? "" : promptsPath;
+        warnings = warnings == null ? List.of() : warnings;
+        warningDetails = warningDetails == null ? WarningTexts.read(warnings) : warningDetails;
     }
 
     /** Jackson could refuse all missing values, but later formats have added some. */
@@ -70,24 +96,41 @@ public record LabelRun(
         }
     }
 
-    /** @param footage null in formats 1 and 2 */
-    public record Config(Matching matching, @Nullable Part footage) {
+    /** @param sections the settings of the last job: section, then key, then value */
+    public record Config(JsonNode sections) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         public Config {
-            require("matching", matching);
+            if (!sections.at("/matching/maxGap").isNumber()
+                    || !sections.at("/matching/minIou").isNumber()) {
+                throw new IllegalArgumentException("matching.maxGap or matching.minIou is missing");
+            }
+        }
+
+        public int maxGap() {
+            return sections.at("/matching/maxGap").asInt();
+        }
+
+        public double minIou() {
+            return sections.at("/matching/minIou").asDouble();
+        }
+
+        /** Empty for the whole frame. A list may have given a video another region. */
+        public String region() {
+            return sections.at("/footage/region").asText();
+        }
+
+        /** By their keys, such as {@code matching.maxGap}. */
+        Map<String, Object> values() {
+            Map<String, Object> values = new HashMap<>();
+            for (Map.Entry<String, JsonNode> section : sections.properties()) {
+                for (Map.Entry<String, JsonNode> key : section.getValue().properties()) {
+                    values.put(
+                            section.getKey() + "." + key.getKey(), MAPPER.convertValue(key.getValue(), Object.class));
+                }
+            }
+            return values;
         }
     }
-
-    /** The settings {@code footage.*} of the run. A manifest may give a video others. */
-    public record Part(String region) {
-        public Part {
-            region = region == null ? "" : region;
-        }
-    }
-
-    /** The settings {@code matching.*} of the run. */
-    public record Matching(
-            @JsonProperty(required = true) int maxGap,
-            @JsonProperty(required = true) double minIou) {}
 
     /**
      * @param uri where it lies now
@@ -109,8 +152,12 @@ public record LabelRun(
             @Nullable Footage footage,
             @Nullable Rle ignored,
             List<FrameRange> complete,
-            @Nullable RecordedOrigin origin) {
+            @Nullable RecordedOrigin origin,
+            List<FrameRange> fixedCamera,
+            List<Doubt> doubts) {
         public SourceVideo {
+            fixedCamera = fixedCamera == null ? List.of() : fixedCamera;
+            doubts = doubts == null ? List.of() : doubts;
             // JSON has it only where there are some.
             complete = complete == null ? List.of() : complete;
             require("videoId, uri, digest or shots", videoId, uri, digest, shots);
@@ -128,7 +175,9 @@ public record LabelRun(
                 @Nullable Footage footage,
                 @Nullable Rle ignored,
                 List<FrameRange> complete) {
-            this(videoId, uri, digest, frames, width, height, shots, footage, ignored, complete, null);
+            this(
+                    videoId, uri, digest, frames, width, height, shots, footage, ignored, complete, null, List.of(),
+                    List.of());
         }
 
         /** What was looked at. Format 3 tells only the rectangle around a region, and not whether bars made it. */
@@ -149,7 +198,19 @@ public record LabelRun(
 
         private SourceVideo at(String place) {
             return new SourceVideo(
-                    videoId, place, digest, frames, width, height, shots, footage, ignored, complete, origin);
+                    videoId,
+                    place,
+                    digest,
+                    frames,
+                    width,
+                    height,
+                    shots,
+                    footage,
+                    ignored,
+                    complete,
+                    origin,
+                    fixedCamera,
+                    doubts);
         }
     }
 
@@ -176,6 +237,20 @@ public record LabelRun(
                 : Provenance.of(video.origin().labelledBy());
     }
 
+    public Instant started() {
+        return Instant.parse(startedAt);
+    }
+
+    /** The origin of all videos for which run.json records none of their own. */
+    public RecordedOrigin usualOrigin() {
+        return new RecordedOrigin(labelledBy.toString(), startedAt, VideoOrigin.changed(config.values()));
+    }
+
+    /** Reads a run.json that lies within another file. */
+    public static LabelRun of(JsonNode summary) throws JsonProcessingException {
+        return MAPPER.treeToValue(summary, LabelRun.class);
+    }
+
     public Map<String, SourceVideo> byId() {
         return videos.stream().collect(Collectors.toMap(SourceVideo::videoId, video -> video));
     }
@@ -196,7 +271,7 @@ public record LabelRun(
         Location file = folder.resolve(OutputNames.SUMMARY);
         return files.open(file).flatMap(opened -> {
             try (InputStream in = opened) {
-                return Optional.of(MAPPER.readValue(in, LabelRun.class));
+                return Optional.ofNullable(MAPPER.readValue(in, LabelRun.class));
             } catch (JsonProcessingException e) {
                 LOG.warn("{} is not that of flowcut label, and says nothing about earlier videos", file);
                 return Optional.empty();
@@ -208,13 +283,32 @@ public record LabelRun(
 
     /** @throws FlowCutException of type BadInput when the folder has no run.json, or that lacks something */
     public static LabelRun read(LabelFiles files, String folder) {
+        LabelRun run = asRecorded(files, folder);
+        MovedVideos moved = places(files.files(), Location.of(folder));
+        List<SourceVideo> videos = run.videos.stream()
+                .map(video -> video.at(moved.find(video.uri(), video.digest())))
+                .toList();
+        return new LabelRun(
+                run.name,
+                run.labelledBy,
+                run.startedAt,
+                run.seconds,
+                run.appended,
+                run.classes,
+                run.promptsPath,
+                run.duplicateRows,
+                run.digests,
+                run.config,
+                videos,
+                run.estimate,
+                run.warnings,
+                run.warningDetails);
+    }
+
+    /** Like {@link #read}, with the videos where they were labelled. */
+    public static LabelRun asRecorded(LabelFiles files, String folder) {
         try (InputStream in = files.open(folder, OutputNames.SUMMARY)) {
-            LabelRun run = MAPPER.readValue(in, LabelRun.class);
-            MovedVideos moved = places(files.files(), Location.of(folder));
-            List<SourceVideo> videos = run.videos.stream()
-                    .map(video -> video.at(moved.find(video.uri(), video.digest())))
-                    .toList();
-            return new LabelRun(run.labelledBy, run.digests, run.config, videos, run.estimate);
+            return MAPPER.readValue(in, LabelRun.class);
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             String first = String.valueOf(cause).lines().findFirst().orElse("");

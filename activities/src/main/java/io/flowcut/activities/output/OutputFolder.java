@@ -132,7 +132,7 @@ public final class OutputFolder {
      * @param digest of the labels that are about to be written
      */
     public void deleteSummaryOfOtherLabels(String digest) {
-        // Unfinished corrections of the earlier labels would bring those back. The new ones have all corrections.
+        // The journal of an earlier release would bring the earlier labels back.
         files.delete(root.resolve(OutputNames.IMPORT));
         Optional<String> described =
                 LabelRun.find(files, root).map(run -> run.digests().dataset());

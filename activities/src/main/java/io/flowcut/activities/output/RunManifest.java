@@ -11,13 +11,17 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Warning;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the last run into an output folder refers to. The store keeps it, and with it all artifacts that the run's outputs
@@ -29,6 +33,8 @@ import java.util.regex.Pattern;
  * @param digest SHA-256 of both label files, by which run.json knows them too; empty in manifests of FlowCut 0.1.0
  * @param references where everything is reached from
  * @param tracksByBatch for each batch of packed labels, by its name, the number of tracks of each class; a later run need not read it to count them
+ * @param corrections a digest of each file in {@code checked/} that the labels were written with, by its name; null up to 0.7.0
+ * @param warnings those that came from writing the labels; null up to 0.7.0
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RunManifest(
@@ -38,7 +44,9 @@ public record RunManifest(
         String digest,
         List<ArtifactRef> references,
         CollectionChanges changes,
-        Map<String, Map<String, Long>> tracksByBatch) {
+        Map<String, Map<String, Long>> tracksByBatch,
+        @Nullable Map<String, String> corrections,
+        @Nullable List<Warning> warnings) {
     /** What is staged has another URI than what is published. */
     private static final Pattern STAGING = Pattern.compile("/" + Pattern.quote(OutputNames.STAGING) + "(/.*)?$");
 
@@ -65,11 +73,32 @@ public record RunManifest(
                 digest,
                 references,
                 CollectionChanges.NONE,
-                Map.of());
+                Map.of(),
+                null,
+                null);
     }
 
-    public RunManifest with(CollectionChanges changed, Map<String, Map<String, Long>> batches) {
-        return new RunManifest(output, name, finished, digest, references, changed, batches);
+    public RunManifest with(CollectionChanges changed) {
+        return new RunManifest(
+                output, name, finished, digest, references, changed, tracksByBatch, corrections, warnings);
+    }
+
+    public RunManifest with(Map<String, Map<String, Long>> batches, List<Warning> ofWriting) {
+        return new RunManifest(output, name, finished, digest, references, changes, batches, corrections, ofWriting);
+    }
+
+    public RunManifest withCorrections(@Nullable Map<String, String> files) {
+        return new RunManifest(output, name, finished, digest, references, changes, tracksByBatch, files, warnings);
+    }
+
+    /** This manifest for other labels. */
+    public RunManifest withLabels(String labels, List<ArtifactRef> outcomes) {
+        return new RunManifest(output, name, finished, labels, outcomes, changes, tracksByBatch, corrections, warnings);
+    }
+
+    /** Whether it was written for a folder, and not for one that this folder is a copy of. */
+    public boolean isOf(Location folder) {
+        return id().equals(id(folder.uri()));
     }
 
     /** The outcomes of its videos before any correction. */
@@ -100,6 +129,17 @@ public record RunManifest(
     public static Optional<RunManifest> beside(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.RUN);
         return files.read(file).flatMap(content -> read(file.toString(), content));
+    }
+
+    /** The last run into a folder if that is the wanted one, or else the only wanted one of all. The folder may have been moved or copied. */
+    public static Optional<RunManifest> search(ArtifactStore store, Location folder, Predicate<RunManifest> wanted) {
+        return find(store, folder.uri()).filter(wanted).or(() -> {
+            Map<String, RunManifest> found = new HashMap<>();
+            all(store).stream()
+                    .filter(wanted)
+                    .forEach(run -> found.putIfAbsent(run.found().sha256(), run));
+            return found.size() == 1 ? found.values().stream().findFirst() : Optional.empty();
+        });
     }
 
     /** What the last runs into all output folders refer to. */

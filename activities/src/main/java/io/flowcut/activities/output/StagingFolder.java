@@ -1,14 +1,14 @@
 package io.flowcut.activities.output;
 
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import java.io.File;
-import java.nio.file.Path;
 import java.util.UUID;
 
 /** Names the folders in which jobs stage their labels. */
 public final class StagingFolder {
+    /** The name for every stage of a self-training, so that the next run clears what a killed one has staged. */
+    public static final String OF_A_STAGE = "self-training";
+
     private static final String OF_A_JOB = "job-";
     private static final String WITHOUT_MASKS = "-without-masks";
 
@@ -35,15 +35,8 @@ public final class StagingFolder {
         return !RunManifest.published(uri).equals(uri);
     }
 
-    /** Removes what jobs have staged in an output folder; only for its owner. */
-    public static void clear(FileSystem files, Location output) {
-        Location all = output.resolve(OutputNames.STAGING);
-        files.list(all, left -> {
-            if (left.location().name().startsWith(OF_A_JOB)) {
-                files.deleteAll(left.location());
-            }
-        });
-        // Only where nothing else is staged.
-        all.path().map(Path::toFile).ifPresent(File::delete);
+    /** Whether a folder among the staged ones is that of a job. */
+    public static boolean isOfAJob(Location staging) {
+        return staging.name().startsWith(OF_A_JOB);
     }
 }

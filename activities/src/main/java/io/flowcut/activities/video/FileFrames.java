@@ -16,9 +16,9 @@ import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
 import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.decode.VideoDecoder;
-import io.flowcut.activities.video.probe.FileProbe;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.Warning;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class FileFrames implements FrameSource {
 
     FileFrames(Storage storage, VideoInfo info, VideoIndex.File index, FrameSize size, SharedDecoders decoders) {
         // What a decoder makes of damage depends on the frames before, and labels must not depend on who read those.
-        damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
+        damaged = info.warnsOf(Warning.DAMAGED);
         this.decoders = damaged ? SharedDecoders.unshared() : decoders;
         this.storage = storage;
         this.index = index;

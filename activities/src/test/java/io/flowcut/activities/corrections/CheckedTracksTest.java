@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.video.Warning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class CheckedTracksTest {
 
         assertThat(checked.unapplied())
                 .singleElement()
+                .extracting(Warning::message)
                 .asString()
                 .startsWith("checked/cam.json: the corrections are kept but not applied");
     }

@@ -221,10 +221,11 @@ class DatasetStepsTest {
     private DatasetResult assembleOnce(DatasetAssembly assembly, ArtifactRef outcomes, StepProgress progress) {
         String uri = out.toUri().toString();
         return assembly.process(
-                new AssembleRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
-                OutputFolder.of(out),
-                new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
-                progress);
+                        new AssembleRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
+                        OutputFolder.of(out),
+                        new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
+                        progress)
+                .result();
     }
 
     private static Track track(int id, int... frames) {

@@ -14,9 +14,9 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.error.ErrorType;
@@ -109,7 +109,7 @@ final class DemoCommand extends BaseCommand {
     private void illustrate(Location folder, FlowCutConfig settings) {
         // No network is run: the keys of the stored results need only their digests.
         try (ModelRuntime runtime = new ModelRuntime(settings.models().open(), "cpu", 0);
-                Storage storage = new Storage(Job.store(settings.storage(), out.toString()))) {
+                Storage storage = new Storage(Output.store(settings.storage(), out.toString()))) {
             Networks networks = Networks.of(runtime, Architectures.TRAINABLE, storage.files());
             RunManifest run = RunManifest.beside(storage.files(), folder).orElseThrow();
             VideoResult video = new Outcomes(storage.artifacts())

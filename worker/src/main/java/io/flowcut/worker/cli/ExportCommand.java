@@ -17,8 +17,8 @@ import io.flowcut.activities.training.input.AssembledLabels;
 import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.ExportSource;
-import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
 import io.flowcut.workflows.error.FlowCutException;
@@ -221,7 +221,7 @@ final class ExportCommand extends BaseCommand {
                 format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
         Export export = new Export(dataset, files, target, every, measured, reader -> {
             String store = run.isPresent() ? folder.toString() : work.toString();
-            try (Storage storage = new Storage(Job.store(config().storage(), store))) {
+            try (Storage storage = new Storage(Output.store(config().storage(), store))) {
                 return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
             }
         });
@@ -254,7 +254,7 @@ final class ExportCommand extends BaseCommand {
     }
 
     private void exportAssembled(Location folder, Optional<String> side, Location target, AnyFiles files, Path work) {
-        try (Storage storage = new Storage(Job.store(config().storage(), work.toString()))) {
+        try (Storage storage = new Storage(Output.store(config().storage(), work.toString()))) {
             AssembledLabels labels = new AssembledLabels(folder.toString(), side, storage);
             DatasetPart dataset = new DatasetPart(labels, Map.of());
             narrow(dataset, folder, /* waiting= */ 0);

@@ -3,10 +3,11 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.KeptInputs;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.worker.config.StorageConfig;
-import io.flowcut.worker.run.Job;
+import io.flowcut.worker.output.Output;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ final class GcCommand extends BaseCommand {
         boolean configured = !settings.uri().isBlank();
         require(configured || !out.isEmpty(), "which store? give an output folder, or --set storage.uri");
         require(days >= 0 && days <= 36_500, "--older-than: " + days + " is not allowed; allowed: 0 to 36500 days");
-        String ownStore = configured ? "" : Job.defaultStore(out);
+        String ownStore = configured ? "" : Output.defaultStore(out);
         boolean found = configured
                 || Location.of(ownStore).path().filter(Files::notExists).isEmpty();
         require(found, out + ": there is no artifact store in this folder");
@@ -91,7 +92,7 @@ final class GcCommand extends BaseCommand {
             unknown.removeAll(named);
             if (named.isEmpty()) {
                 kept.add(manifest);
-                if (!KeptInputs.isId(key)) {
+                if (!KeptInputs.isId(key) && !GcRoots.isProvisional(key)) {
                     runs.add(key);
                 }
             } else if (!dryRun) {

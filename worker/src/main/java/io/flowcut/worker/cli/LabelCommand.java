@@ -4,8 +4,8 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.EndangeredVideos;
-import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
@@ -96,7 +96,7 @@ class LabelCommand extends BaseCommand {
         List<String> assignments = videos.settings();
         assignments.addAll(settings());
         FlowCutConfig given = config.load(environment(), assignments);
-        FlowCutConfig loaded = withModel(given, storage -> Job.store(storage, out));
+        FlowCutConfig loaded = withModel(given, storage -> Output.store(storage, out));
         LabelJob job = new LabelJob(videos.inputs, name, /* replace= */ true, given.pipeline());
         append.check(this, replace, learns(loaded));
         if (!append.wanted && !replace && !preview && terminal().keyboard().isPresent()) {
@@ -109,7 +109,7 @@ class LabelCommand extends BaseCommand {
             loaded.training().checkSizes();
             LearningJob learning = new LearningJob(job.inputs(), job.name(), out, /* replace= */ true);
             LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);
-            videos.keepArena(Location.of(out), loaded.storage(), this::note);
+
             return reporter(output).report(learned);
         }
         if (preview) {
@@ -121,7 +121,7 @@ class LabelCommand extends BaseCommand {
             }
         }
         LabelJob.Labelled labelled = run(append.apply(job), loaded, out, temporal.services(environment()), output);
-        videos.keepArena(Location.of(out), loaded.storage(), this::note);
+
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }

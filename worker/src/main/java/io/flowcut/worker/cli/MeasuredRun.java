@@ -37,6 +37,9 @@ record MeasuredRun(Path file, JsonNode run) {
         } catch (IOException e) {
             throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
         }
+        if (measured.frames() < 1 && measured.run.has("appended")) {
+            throw FlowCutException.badInput(file, "its last job has added no video, so it has measured nothing");
+        }
         if (measured.frames() < 1 || measured.run.path("seconds").asDouble() <= 0) {
             throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
         }
@@ -52,13 +55,36 @@ record MeasuredRun(Path file, JsonNode run) {
         return measured;
     }
 
+    /** The frames that the measured job has labelled. The counts of a collection also have those that the job has only kept. */
     long frames() {
+        return run.has("appended")
+                ? Math.round(run.path("framesPerSecond").asDouble()
+                        * run.path("seconds").asDouble())
+                : framesOfOutput();
+    }
+
+    private long framesOfOutput() {
         return run.at("/counts/frames").asLong();
+    }
+
+    /** The videos that the measured job has labelled. */
+    private List<JsonNode> videos() {
+        return run.path("videos")
+                .valueStream()
+                .filter(video ->
+                        !run.has("appended") || video.at("/origin/startedAt").equals(run.path("startedAt")))
+                .toList();
     }
 
     /** How many videos of the sample's mean length have so many frames. */
     long videosOf(long frames) {
-        return Math.max(1, Math.round((double) frames * run.at("/counts/videos").asLong() / frames()));
+        return Math.max(
+                1,
+                Math.round((double) frames
+                        * (run.has("appended")
+                                ? videos().size()
+                                : run.at("/counts/videos").asLong())
+                        / frames()));
     }
 
     double secondsPerFrame() {
@@ -82,8 +108,8 @@ record MeasuredRun(Path file, JsonNode run) {
      * that made no plans.
      */
     Optional<JobUsage> usage(long frames, long videos) {
-        JsonNode sample = run.path("videos");
-        if (sample.isEmpty() || !sample.valueStream().allMatch(video -> video.hasNonNull("plan"))) {
+        List<JsonNode> sample = videos();
+        if (sample.isEmpty() || !sample.stream().allMatch(video -> video.hasNonNull("plan"))) {
             return Optional.empty();
         }
         PipelineConfig config = config();
@@ -141,6 +167,7 @@ record MeasuredRun(Path file, JsonNode run) {
                 }
             });
         }
-        return Optional.of(Math.round(sum.doubleValue() * frames / frames())).filter(any -> sum.sum() > 0);
+        return Optional.of(Math.round(sum.doubleValue() * frames / framesOfOutput()))
+                .filter(any -> sum.sum() > 0);
     }
 }

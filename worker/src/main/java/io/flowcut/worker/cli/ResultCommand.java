@@ -3,7 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
-import io.flowcut.worker.run.JobKind;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.run.JobResult;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.RemoteService;

@@ -1,18 +1,16 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RegisteredModels;
-import io.flowcut.worker.run.Job;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.config.NetworkConfig;
-import io.flowcut.workflows.request.SelfTrainStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +100,8 @@ final class SelfTrainCommand extends BaseCommand {
         RegisteredModels.checkName("--register", model);
         var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
-        Function<StorageConfig, StorageOptions> store = storage -> detach ? storage.shared() : Job.store(storage, out);
+        Function<StorageConfig, StorageOptions> store =
+                storage -> detach ? storage.shared() : Output.store(storage, out);
         FlowCutConfig loaded = withInitialWeights(withModel(given, store), store);
         require(
                 !loaded.pipeline().prompts().learn(),
@@ -112,18 +111,12 @@ final class SelfTrainCommand extends BaseCommand {
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)
                     .submit(job, loaded, out, Jobs.Existing.RUN_AGAIN);
-            keepArena(loaded);
+
             return ExitCode.DONE;
         }
         SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), order.order(this), output);
-        keepArena(loaded);
-        return new SelfTrainingReporter(terminal(), output).report(result);
-    }
 
-    private void keepArena(FlowCutConfig loaded) {
-        for (SelfTrainStage stage : List.of(SelfTrainStage.LABEL, SelfTrainStage.PREDICT)) {
-            videos.keepArena(Location.of(out).resolve(stage.folder()), loaded.storage(), this::note);
-        }
+        return new SelfTrainingReporter(terminal(), output).report(result);
     }
 
     private List<String> settings() {

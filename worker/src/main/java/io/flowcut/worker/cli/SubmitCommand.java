@@ -77,7 +77,7 @@ final class SubmitCommand extends BaseCommand {
                 ? new LearningJob(videos.inputs, name, out, replace)
                 : append.apply(new LabelJob(videos.inputs, name, replace, given.pipeline()));
         submitter.submit(job, loaded, out, again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP);
-        videos.keepArena(output.place(), loaded.storage(), this::note);
+
         if (!learns(loaded) && VideoOptions.suggestCompleteLabels(loaded.pipeline())) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }

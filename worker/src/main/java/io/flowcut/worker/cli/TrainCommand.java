@@ -5,6 +5,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.Preset;
 import io.flowcut.worker.experiments.RegisteredModels;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Jobs;
@@ -96,7 +97,7 @@ final class TrainCommand extends BaseCommand {
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());
         FlowCutConfig settings =
-                withInitialWeights(given, storage -> detach ? storage.shared() : Job.store(storage, out));
+                withInitialWeights(given, storage -> detach ? storage.shared() : Output.store(storage, out));
         Location folder = Location.of(JobOutput.of(out).uri());
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);

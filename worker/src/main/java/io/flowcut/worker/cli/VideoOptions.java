@@ -1,17 +1,11 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.activities.base.storage.AnyFiles;
-import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -121,22 +115,5 @@ final class VideoOptions {
                 && !config.detector().named()
                 && !config.prediction().named()
                 && !config.prompts().given();
-    }
-
-    /** Gives an output a copy of the arena for its review and its tables, but not in place of what a person has drawn there. */
-    void keepArena(Location output, StorageConfig storage, Consumer<String> notes) {
-        if (arena.isEmpty()) {
-            return;
-        }
-        Location given = Location.of(arena.get());
-        Location own = output.resolve(OutputNames.ARENA);
-        try (AnyFiles files = new AnyFiles(storage.options(""))) {
-            Optional<byte[]> earlier = files.read(own);
-            if (earlier.isEmpty()) {
-                files.copy(given, own);
-            } else if (!Arrays.equals(earlier.get(), files.read(given).orElse(null))) {
-                notes.accept(own + " differs from " + given + ", and is kept; export takes it unless you give --arena");
-            }
-        }
     }
 }

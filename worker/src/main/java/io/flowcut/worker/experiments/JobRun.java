@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.mlflow.Pushed;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 import org.slf4j.Logger;
@@ -57,7 +57,9 @@ public final class JobRun {
     /** The clocks of two machines may differ by half a minute, and run.json rounds its times down. */
     private static final long CLOCK_SECONDS = 32;
 
-    private static final Pattern LIVE_DESCRIPTION = Pattern.compile("\\*\\*[A-Za-z]+:\\*\\* [0-9,]+ of ");
+    /** Tag with the SHA-256 of the last live description, which tells it from a final one and from one that a person wrote. */
+    private static final String LIVE_DESCRIPTION_TAG = "flowcut.liveDescription";
+
     private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);
 
     private final Tracking tracking;
@@ -134,10 +136,12 @@ public final class JobRun {
 
     /** Returns whether the server has the run. */
     private boolean show(TrackedJob.Run run, Progress progress) {
-        Map<String, String> tags = progress.videos().isEmpty()
-                ? Map.of()
-                : described("**%s:** %s\n\n%s"
-                        .formatted(StringUtils.capitalize(progress.state()), progress.videos(), output()));
+        Map<String, String> tags = new HashMap<>();
+        if (!progress.videos().isEmpty()) {
+            tags.putAll(described("**%s:** %s\n\n%s"
+                    .formatted(StringUtils.capitalize(progress.state()), progress.videos(), output())));
+            tags.put(LIVE_DESCRIPTION_TAG, digestOfDescription(tags));
+        }
         long step = Math.max(0, progress.askedMillis() - run.startMillis()) / 1000;
         List<MetricPoint> counts = points(progress.metrics(), progress.askedMillis(), step);
         return tracking.impatient()
@@ -317,8 +321,12 @@ public final class JobRun {
             outbox.restoreEnd(
                     tracking.impatient(),
                     run.key(),
-                    text -> LIVE_DESCRIPTION.matcher(text).lookingAt());
+                    tags -> digestOfDescription(tags).equals(tags.get(LIVE_DESCRIPTION_TAG)));
         }
+    }
+
+    private static String digestOfDescription(Map<String, String> tags) {
+        return Sha256.of(tags.getOrDefault(OutputOutbox.DESCRIPTION_TAG, ""));
     }
 
     /** The page of the last finished run, if the server has it. */

@@ -14,7 +14,6 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.Corrections;
-import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.CollectionChanges;
@@ -39,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -79,11 +79,14 @@ public record HtmlReport(
      * Writes {@code report.html} into the output folder of a run: a reader sees the old page or the new one. Beside it comes
      * {@code labels.png}, some frames with their labels.
      *
+     * @param labels the folder in which the page will lie beside its labels; empty for labels in S3
      * @param videos those to show, as far as there is room
      * @throws FlowCutException of type Storage when the page cannot be written
      */
-    public Path write(Path out, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
+    public Path write(
+            Path out, Optional<Path> labels, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
         Path page = out.resolve(OutputNames.REPORT);
+        EarlierImages earlier = new EarlierImages(labels.orElse(out).resolve(OutputNames.REPORT), summary);
         DiskFiles.FAST.write(Location.of(page), file -> {
             String[] around = resource("report.html")
                     .replace("@@CSS@@", resource("player.css") + resource("report.css"))
@@ -91,7 +94,7 @@ public record HtmlReport(
                     .split("@@DATA@@", 2);
             Writer writer = new OutputStreamWriter(file, StandardCharsets.UTF_8);
             try (JsonGenerator json = JSON.createGenerator(writer.append(around[0]))) {
-                ContactSheet sheet = writeData(json, out, summary, videos, store);
+                ContactSheet sheet = writeData(json, labels, earlier, summary, videos, store);
                 json.writeRaw(around[1]);
                 OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
             }
@@ -111,21 +114,27 @@ public record HtmlReport(
 
     /** Returns some of the frames with their labels. */
     private ContactSheet writeData(
-            JsonGenerator out, Path folder, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store)
+            JsonGenerator out,
+            Optional<Path> labels,
+            EarlierImages earlier,
+            RunSummary summary,
+            Iterable<VideoResult> videos,
+            ArtifactStore store)
             throws IOException {
         ContactSheet sheet = new ContactSheet();
         int shown = countShown(videos);
         int imagesOfVideo = shown == 0 ? 0 : Math.min(MAX_IMAGES_A_VIDEO, Math.max(4, MAX_IMAGES / shown));
         int[] histogram = new int[HISTOGRAM_BINS];
-        EarlierImages earlier = new EarlierImages(folder.resolve(OutputNames.REPORT), summary);
+
         out.writeStartObject();
         out.writeObjectField("summary", summary.listing(MAX_LISTED));
         if (summary.estimate() != null) {
             out.writeStringField("estimate", summary.estimate().text());
         }
         // Labels in S3 have no folder here that could be exported.
-        if (DatasetFinder.isLabels(folder)) {
-            out.writeStringField("folder", folder.toAbsolutePath().normalize().toString());
+        if (labels.isPresent()) {
+            out.writeStringField(
+                    "folder", labels.get().toAbsolutePath().normalize().toString());
         }
         out.writeArrayFieldStart("videos");
         int number = 0;

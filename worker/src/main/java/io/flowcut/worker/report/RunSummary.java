@@ -18,6 +18,7 @@ import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoPlan;
+import io.flowcut.workflows.video.Warning;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param videos the labelled videos, in the order of the manifest; iterating may read them from the store
  * @param failures the skipped videos, and the faulty rows of lists
  * @param duplicateRows the rows of lists that repeat an earlier one
+ * @param warningDetails the warnings that are no doubts, each with its kind and its videos; null in the run.json of releases up to 0.7.0
  * @param doubts the videos whose labels may be wrong; {@code warnings} ends with the same in words
  */
 @JsonInclude(Include.NON_NULL)
@@ -77,6 +79,7 @@ public record RunSummary(
         List<Step> steps,
         GpuUse gpu,
         List<String> warnings,
+        @JsonInclude(Include.NON_EMPTY) @Nullable List<Warning> warningDetails,
         DoubtRanking doubts,
         List<FailedVideo> failures,
         @JsonInclude(Include.NON_DEFAULT) int duplicateRows,

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.trained.EarlierModel;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -16,8 +17,9 @@ import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.JobKind;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.JobStart;
 import io.flowcut.worker.run.JobStart.Opening;
@@ -83,14 +85,14 @@ final class RequestActivitiesImpl implements RequestActivities {
     public OpenedLabels openLabels(Object request) {
         return asJob(progress -> {
             LabelRequest asked = RequestReader.read(request, LabelRequest.class);
-            return new Opening<>(place(asked.output()).place(), () -> open(asked, "", progress));
+            return new Opening<>(place(asked.output()).place(), () -> open(asked, "", progress), asked.append());
         });
     }
 
     /** Reads a request, and opens it as the owner of its output folder. */
     <T> T asJob(Function<StepProgress, Opening<T>> read) {
-        return ActivityBoundary.call(
-                progress -> JobStart.ofActivity(storage, new RunTracking(environment), () -> read.apply(progress)));
+        return ActivityBoundary.call(progress ->
+                JobStart.ofActivity(worker, storage, new RunTracking(environment), () -> read.apply(progress)));
     }
 
     private JobRun run(JobKind kind, Location folder) {
@@ -100,7 +102,7 @@ final class RequestActivitiesImpl implements RequestActivities {
     @Override
     public void restoreInputs(Object request, OpenedLabels opened) {
         // A self-training begins again as a whole when a stage cannot.
-        if (!Location.of(opened.request().output()).name().equals(RequestedLabels.STAGE)) {
+        if (!Location.of(opened.request().output()).name().equals(StagingFolder.OF_A_STAGE)) {
             ActivityBoundary.call(progress -> {
                 try {
                     LabelRequest asked = RequestReader.read(request, LabelRequest.class);
@@ -212,7 +214,8 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     /** Removes what was staged of these labels. */
     OpenedLabels cleared(OpenedLabels opened) {
-        RequestedLabels.discard(opened, storage, worker);
+        new Output(worker, opened.output(), storage)
+                .discard(Location.of(opened.request().output()));
         return opened;
     }
 

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.KeptInputs;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.activities.training.sampling.CollectionSampler;
@@ -140,7 +141,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         Location root = asked.output();
         requireFree(asked, root, SelfTrainStage.folders().stream());
         OpenedLabels first = requests.open(
-                asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder())), RequestedLabels.STAGE, progress);
+                asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder())), StagingFolder.OF_A_STAGE, progress);
         return new Layout(root, first, asked.pipeline(), Optional.empty());
     }
 
@@ -153,7 +154,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         Location root = asked.output().resolve(OutputNames.LEARNED);
         requireFree(asked, root, Stream.of(OutputNames.MASKS, OutputNames.MASK_TABLE));
         LabelRequest all = asked.labelsInto(asked.output());
-        RequestedLabels labels = new RequestedLabels(all, RequestedLabels.STAGE, requests.preparation(progress));
+        RequestedLabels labels = new RequestedLabels(all, StagingFolder.OF_A_STAGE, requests.preparation(progress));
         LearningInputs.Opened found =
                 new LearningInputs(labels, requests.worker()).open(RequestActivitiesImpl.settings(all));
         return new Layout(root, found.given(), found.given().request().config(), Optional.of(found.all()));
@@ -283,7 +284,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
                 new LabelRequest(List.of(first.output()), folder, Map.of(), Optional.of(name), /* replace= */ true);
         return new RequestedLabels(
                 asked,
-                RequestedLabels.STAGE,
+                StagingFolder.OF_A_STAGE,
                 new Preparation(
                         requests.storage(),
                         requests.worker(),

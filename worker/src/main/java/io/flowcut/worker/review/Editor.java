@@ -204,7 +204,7 @@ final class Editor {
             edited.put(video.info(), checked);
             before.put(part, Json.bytes(video.checked()));
         }
-        edited.keySet().forEach(publisher::willEdit);
+        publisher.willChange();
         labels.save(edited);
         List<Change> changes = new ArrayList<>();
         before.forEach((part, json) -> {

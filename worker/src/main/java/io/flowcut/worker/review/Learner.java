@@ -103,7 +103,7 @@ public final class Learner extends BackgroundTask implements Job.Listener {
             Optional<LearningJob.Learned> learned = isCancelled()
                     ? Optional.empty()
                     : job.run(
-                            LearningJob.again(out, labels.start().name()),
+                            LearningJob.again(out, labels.snapshot().summary().name()),
                             setup.settings()
                                     .apply(RunSettings.toLearnAgain(labels.storage.files(), labels.output.root())),
                             out,

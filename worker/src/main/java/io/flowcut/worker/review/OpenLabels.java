@@ -1,11 +1,11 @@
 package io.flowcut.worker.review;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CompleteFrames;
 import io.flowcut.activities.corrections.Corrections;
@@ -14,14 +14,14 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.ComparedTracks;
-import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
-import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +42,7 @@ final class OpenLabels {
     /** Videos whose masks stay in memory, as long as there is room. */
     private static final int OPEN = 4;
 
-    final CorrectedOutput output;
+    final Output output;
     final Storage storage;
     private final ClassKeys keys;
     private Loaded loaded;
@@ -56,15 +56,15 @@ final class OpenLabels {
     private final class Loaded {
         // Taken first, so that a change during the reading is noticed later.
         final Stamps stamps = new Stamps(storage.files(), output.root());
-        final CorrectedOutput.Start start = output.start();
-        final Map<String, VideoResult> videos = new Outcomes(storage.artifacts()).byId(start.found());
+        final OutputSnapshot snapshot = output.snapshot();
+        final Map<String, VideoResult> videos = new Outcomes(storage.artifacts()).byId(snapshot.found());
         final List<String> classes = videos.values().stream()
                 .flatMap(video -> video.naming().map(Naming::classes).stream())
                 .distinct()
                 .flatMap(list -> ClassDefinitions.read(storage.artifacts(), list).names().stream())
                 .distinct()
                 .toList();
-        final CheckedTracks checked = output.corrections(start);
+        final CheckedTracks checked = snapshot.corrections();
         final CompleteFrames complete = new CompleteFrames(storage.files(), output.root(), storage.artifacts());
         final ComparedTracks compared = new ComparedTracks(storage.files(), output.root(), videos);
         final long sinceVersion = version;
@@ -78,9 +78,9 @@ final class OpenLabels {
         }
 
         OpenVideo open(VideoResult video, List<Track> found, Checked said) {
-            Provenance by = Provenance.of(video.origin()
-                    .map(VideoOrigin::labelledBy)
-                    .orElse(start.summary().path("labelledBy").asText()));
+            Provenance by = video.origin()
+                    .map(origin -> Provenance.of(origin.labelledBy()))
+                    .orElse(snapshot.summary().labelledBy());
             return OpenVideo.of(video, found, by.has(Provenance.Source.TRAINED_MODEL), said, storage.artifacts());
         }
     }
@@ -108,7 +108,7 @@ final class OpenLabels {
             String compared) {}
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
-    OpenLabels(CorrectedOutput output, Storage storage) {
+    OpenLabels(Output output, Storage storage) {
         this.output = output;
         this.storage = storage;
         keys = new ClassKeys(
@@ -125,8 +125,9 @@ final class OpenLabels {
         }
     }
 
-    synchronized CorrectedOutput.Start start() {
-        return loaded.start;
+    /** The version that was read last. The commits of this review have the same videos. */
+    synchronized OutputSnapshot snapshot() {
+        return loaded.snapshot;
     }
 
     /** How often the labels or their corrections have changed, by an edit here or by somebody else. */
@@ -151,10 +152,13 @@ final class OpenLabels {
     private List<String> keyed() {
         List<String> all = new ArrayList<>(classes());
         if (all.size() > ClassKeys.KEYS) {
-            JsonNode tracks = loaded.start.summary().at("/classes/tracks");
+            Map<String, Long> tracks = Optional.ofNullable(
+                            loaded.snapshot.summary().classes())
+                    .map(ClassCounts::tracks)
+                    .orElse(Map.of());
             List<String> given = loaded.checked.classes();
-            all.removeIf(name -> tracks.path(name).asLong() <= 0 && !given.contains(name));
-            all.sort(Comparator.comparingLong(name -> -tracks.path(name).asLong()));
+            all.removeIf(name -> tracks.getOrDefault(name, 0L) <= 0 && !given.contains(name));
+            all.sort(Comparator.comparingLong(name -> -tracks.getOrDefault(name, 0L)));
         }
         return all;
     }

@@ -9,10 +9,10 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.ClickTracker;
 import io.flowcut.activities.segment.sam.Propagation;
 import io.flowcut.activities.video.View;
+import io.flowcut.worker.output.WaitingObjects;
 import io.flowcut.worker.review.QueuedObject.State;
 import io.flowcut.worker.review.QueuedObject.Status;
 import io.flowcut.worker.review.QueuedObject.Stored;
-import io.flowcut.worker.run.WaitingObjects;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -172,7 +172,7 @@ final class Propagations extends BackgroundTask {
     /** Called before an object comes or goes, since run.json lists the complete frames for which none waits. */
     private void noteChange(Marked marked) {
         if (!marked.within(complete(marked)).isEmpty()) {
-            publisher.willChangeQueue();
+            publisher.willChange();
         }
     }
 

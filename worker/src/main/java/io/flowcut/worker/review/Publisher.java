@@ -1,28 +1,28 @@
 package io.flowcut.worker.review;
 
+import com.google.common.base.Stopwatch;
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.worker.run.CorrectedOutput;
-import io.flowcut.worker.run.CorrectedOutput.Report;
-import io.flowcut.worker.run.FolderInUse;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.worker.output.FolderInUse;
+import io.flowcut.worker.output.FolderLock;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.OutputWriter;
+import io.flowcut.worker.output.Revision;
 import io.flowcut.worker.service.IdleTimer;
-import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings saved edits into the labels, whenever the person pauses. From an edit until then it has the folder's lock, so that no run of this
- * machine comes between; the labels of a run on another machine are noticed, and get the edits in place of being overwritten. Thread-safe.
+ * Commits saved edits to the labels whenever the person pauses. It has the folder only while it saves an edit or commits, so no amount of editing holds up a job. If
+ * the review is killed in between, the next reader sees that the labels lack corrections. Thread-safe.
  */
 final class Publisher extends BackgroundTask {
     /** The pause is as long as the last writing took, within these bounds: a large output would otherwise be written all the time. */
@@ -30,32 +30,38 @@ final class Publisher extends BackgroundTask {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
 
-    private static final String NO_VIDEO = "";
+    /** How long another writer is waited for before the page says so. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(Publisher.class);
 
-    private final CorrectedOutput output;
+    private final Output output;
     private final OpenLabels labels;
     private final IdleTimer idle;
 
     // The monitor of the labels guards all that follows.
-    private CorrectedOutput.@Nullable Writer writer;
+    private @Nullable FolderLock lock;
 
-    /** What the journal in the folder was written for. */
-    private CorrectedOutput.@Nullable Start journalled;
+    /** Edits go on while a commit is staged, so both may need the lock at once. */
+    private int lockHolders;
 
-    /** Digests of the videos with edits that are not being written yet. */
-    private final Set<String> edited = new HashSet<>();
+    /** Whether the labels lack changes that are not being written yet. */
+    private boolean changed;
 
-    /** Whether it is not known which corrections the labels lack. */
-    private boolean all;
+    private boolean hasEdited;
 
     /** Whether the report lacks edits. It takes longer than the labels, and the page shows the same, so it is written at the end. */
     private boolean unreported;
 
     private boolean writing;
-    private Instant lastEdit = Instant.MIN;
-    private CorrectedOutput.Start seen;
+    private OutputSnapshot seen;
+
+    /** Whether the labels are known to record which corrections they have. */
+    private boolean recorded;
+
+    /** Whether the folder could not be read, as after a writer was killed in its commit. */
+    private volatile boolean unreadable;
+
     private volatile Duration pause = SHORTEST_PAUSE;
 
     /** @param idle since when nothing was edited */
@@ -64,100 +70,91 @@ final class Publisher extends BackgroundTask {
         output = labels.output;
         this.labels = labels;
         this.idle = idle;
-        seen = labels.start();
-        all = output.isUnfinished();
+        seen = labels.snapshot();
+        recorded = seen.writtenWith().isPresent();
+        changed = seen.lacksCorrections();
         start();
     }
 
     @Override
     void work() {
+        if (unreadable) {
+            unreadable = false;
+            output.settle(StepProgress.UNSHOWN);
+        }
         if (idle.isIdleFor(pause) && isPending()) {
-            publish(Report.POSTPONED);
+            publish(/* withReport= */ false);
         }
     }
 
     /**
-     * Makes an edit under the monitor of the labels and the folder's lock, which is given back unless edits wait.
+     * Makes an edit under the monitor of the labels and the folder's lock.
      *
-     * @throws FlowCutException of type Storage when another run is at work in the folder
+     * @throws FolderInUse when another run stays at work in the folder
      */
     <T> T locked(Supplier<T> edit) {
+        return FolderInUse.waitingFor(PATIENCE, () -> {
+            synchronized (labels) {
+                acquire();
+                try {
+                    refresh();
+                    if (!recorded && !writing) {
+                        try (OutputWriter writer = output.writeUnderLock()) {
+                            writer.recordCorrections(seen);
+                        }
+                        recorded = true;
+                    }
+                    return edit.get();
+                } finally {
+                    release();
+                }
+            }
+        });
+    }
+
+    private void acquire() {
+        if (lockHolders == 0) {
+            lock = output.lock();
+        }
+        lockHolders++;
+    }
+
+    private void release() {
+        if (--lockHolders == 0) {
+            Objects.requireNonNull(lock).close();
+        }
+    }
+
+    /** Reads the folder again if somebody else has changed it. */
+    @SuppressWarnings("ReferenceEquality") // Each reading has a snapshot of its own.
+    void refresh() {
         synchronized (labels) {
             try {
-                enter();
-                return edit.get();
-            } finally {
-                if (!isPending()) {
-                    unlock();
-                }
+                labels.refresh();
+            } catch (FlowCutException e) {
+                unreadable = true;
+                throw e;
+            }
+            OutputSnapshot present = labels.snapshot();
+            if (present != seen) {
+                seen = present;
+                recorded = present.writtenWith().isPresent();
+                // A job may have read the corrections before an edit, and one of an earlier release does not say.
+                changed |= recorded ? present.lacksCorrections() : hasEdited;
             }
         }
     }
 
-    /** Takes the lock, and looks for changes by others. */
-    private CorrectedOutput.Writer enter() {
-        CorrectedOutput.Writer open = writer == null ? output.lock() : writer;
-        writer = open;
-        refresh();
-        return open;
-    }
-
-    /** Reads the folder again if somebody else has changed it. */
-    void refresh() {
-        synchronized (labels) {
-            labels.refresh();
-            CorrectedOutput.Start start = labels.start();
-            // A run that began before an edit may have read the corrections without it.
-            all |= !start.started().equals(seen.started()) && start.started().isBefore(lastEdit);
-            seen = start;
-        }
-    }
-
-    /** Notes that a video's corrections are about to change; called within {@link #locked}. */
-    void willEdit(VideoInfo video) {
-        journal(Objects.requireNonNull(writer));
-        edited.add(video.digest());
-        lastEdit = Instant.now();
-    }
-
-    /** Notes that the sample is about to change, whose estimate is in the summary; called within {@link #locked}. */
-    void willJudge() {
-        journal(Objects.requireNonNull(writer));
-        edited.add(NO_VIDEO);
-    }
-
-    /** Notes that the summary will have other complete frames; called under the monitor of the labels before the queue changes. */
-    void willChangeQueue() {
-        try {
-            journal(enter());
-        } catch (FolderInUse e) {
-            log.debug("objects are queued also while another run has the folder; the summary is written after it", e);
-        }
-        edited.add(NO_VIDEO);
-    }
-
-    // Each reading of the folder needs its journal, since whoever changed it removed the last.
-    @SuppressWarnings("ReferenceEquality")
-    private void journal(CorrectedOutput.Writer open) {
-        if (journalled != seen) {
-            // A journal that this process did not write is that of a review that was killed.
-            all |= output.isUnfinished();
-            open.begin(seen);
-            journalled = seen;
-        }
-    }
-
-    private void unlock() {
-        if (writer != null) {
-            writer.close();
-            writer = null;
-        }
+    /** Notes that corrections, the sample or the queue of marked objects are about to change; called under the monitor of the labels. */
+    void willChange() {
+        changed = true;
+        hasEdited = true;
     }
 
     /** Whether the labels lack saved edits. */
     boolean isPending() {
         synchronized (labels) {
-            return writing || all || !edited.isEmpty();
+            return writing || changed;
         }
     }
 
@@ -166,77 +163,55 @@ final class Publisher extends BackgroundTask {
         return !isPending() || problem().isPresent();
     }
 
-    private void publish(Report report) {
-        long began = System.nanoTime();
-        boolean done = false;
-        try {
-            write(report);
-            done = true;
-        } catch (Conflict e) {
-            // The next round starts from what the other run wrote.
-            return;
-        } finally {
+    private void publish(boolean withReport) {
+        Stopwatch taken = FolderInUse.waitingFor(PATIENCE, () -> {
+            Stopwatch attempt = Stopwatch.createStarted();
             synchronized (labels) {
-                writing = false;
-                all |= !done;
-                // After a failure, a new labelling may be the remedy.
-                if (!done || !isPending()) {
-                    unlock();
+                acquire();
+                writing = true;
+            }
+            boolean done = false;
+            try (OutputWriter writer = output.writeUnderLock()) {
+                commit(writer, withReport);
+                done = true;
+            } finally {
+                synchronized (labels) {
+                    writing = false;
+                    changed |= !done;
+                    recorded |= done;
+                    release();
                 }
             }
-        }
-        Duration taken = Duration.ofNanos(System.nanoTime() - began);
-        pause = Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(SHORTEST_PAUSE, taken))));
+            return attempt;
+        });
+        pause = Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(SHORTEST_PAUSE, taken.elapsed()))));
     }
 
-    private void write(Report report) {
-        CorrectedOutput.Writer open;
-        CorrectedOutput.Start start;
+    private void commit(OutputWriter writer, boolean withReport) {
         Stamps stamps;
-        Set<String> videos;
-        boolean every;
         synchronized (labels) {
-            open = enter();
-            journal(open);
-            start = seen;
+            refresh();
             stamps = labels.stamps();
-            videos = Set.copyOf(edited);
-            every = all;
-            edited.clear();
-            all = false;
-            writing = true;
-            unreported = report == Report.POSTPONED;
+            changed = false;
+            unreported = !withReport;
         }
+        // Edits go on meanwhile. One that this commit sees only in part is written again by the next.
+        Revision revision = new Revision(writer).reusingEntries();
+        (withReport ? revision : revision.withoutReport()).commit(replace -> unnoticed(stamps, replace));
+    }
 
-        // Edits go on meanwhile. One that this writing sees only in part is written again by the next.
-        CheckedTracks checked = output.corrections(start);
-        Predicate<VideoInfo> changed = every ? checked::has : video -> videos.contains(video.digest());
+    /** Keeps this review from taking its own commit for that of another writer. No other one can commit meanwhile. */
+    private void unnoticed(Stamps stamps, Runnable replace) {
+        synchronized (labels) {
+            stamps.ignore(Stamps.LABELS);
+            stamps.ignore(OutputNames.SUMMARY);
+        }
         try {
-            open.publish(start, checked, video -> changed.test(video.info()), report, work -> replace(stamps, work));
+            replace.run();
         } finally {
             synchronized (labels) {
                 stamps.resume();
             }
-        }
-        synchronized (labels) {
-            if (edited.isEmpty() && !all) {
-                open.end();
-                journalled = null;
-            }
-        }
-    }
-
-    private void replace(Stamps stamps, Runnable replace) {
-        synchronized (labels) {
-            if (stamps.haveChanged() || !stamps.equals(labels.stamps())) {
-                throw new Conflict("the folder was changed by another run");
-            }
-            stamps.ignore(Stamps.LABELS);
-            stamps.ignore(OutputNames.SUMMARY);
-        }
-        replace.run();
-        synchronized (labels) {
-            stamps.watch(Stamps.LABELS);
         }
     }
 
@@ -247,10 +222,10 @@ final class Publisher extends BackgroundTask {
         synchronized (labels) {
             try {
                 while (isPending() || unreported) {
-                    publish(Report.WRITTEN);
+                    publish(/* withReport= */ true);
                 }
             } catch (FolderInUse e) {
-                log.info("the run that is at work in the folder writes the labels and the report");
+                log.info("the run that is at work in the folder, or the next reader, writes the labels and the report");
             }
         }
     }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.Nulls;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.SoftMask;
-import io.flowcut.worker.run.WaitingObjects;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;

@@ -13,8 +13,8 @@ import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelsConfig;
-import io.flowcut.worker.run.CorrectedOutput;
-import io.flowcut.worker.run.FolderInUse;
+import io.flowcut.worker.output.FolderInUse;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
@@ -102,7 +102,7 @@ final class Review implements AutoCloseable {
 
     /** @throws FlowCutException of type BadInput when the folder is no output of a labelling, or its artifacts are missing */
     Review(FlowCutConfig config, String out, Storage storage, Learner.Setup learning) {
-        labels = new OpenLabels(new CorrectedOutput(config, out, storage), storage);
+        labels = new OpenLabels(new Output(config, out, storage), storage);
         minSimilarity = config.pipeline().classes().minSimilarity();
         ModelsConfig models = config.models();
         runtime = new ModelRuntime(models.open(), models.device(), models.threads());
@@ -145,7 +145,7 @@ final class Review implements AutoCloseable {
         frames.problem().ifPresent(all::add);
         // An object is saved under this monitor, so the page learns of its track and of its end together.
         synchronized (labels) {
-            String name = labels.start().name();
+            String name = labels.snapshot().summary().name();
             OpenLabels.Changes changes = labels.after(since);
             List<QueuedObject.Status> queue = propagations.statuses();
             return new State(name, changes, queue, learner.status(), publisher.isPending(), all, minSimilarity, step);

@@ -4,7 +4,7 @@ import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -77,7 +77,7 @@ public final class ReviewServer implements AutoCloseable {
         ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
         server.addConnector(connector);
         server.setStopTimeout(GRACE.toMillis());
-        Storage storage = CorrectedOutput.storage(config, out);
+        Storage storage = Output.openStorage(config, out);
         Review review = null;
         try {
             InetAddress listened = InetAddress.getByName(host);

@@ -157,7 +157,7 @@ record Sampler(OpenLabels labels, Publisher publisher) {
     }
 
     private Shown store(Sample sample) {
-        publisher.willJudge();
+        publisher.willChange();
         labels.save(sample);
         return shown(sample);
     }

@@ -1,13 +1,12 @@
 package io.flowcut.worker.run;
 
-import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.TrackClusters;
-import io.flowcut.activities.collection.PublishedLabels;
-import io.flowcut.activities.collection.UnchangedVideos;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.collection.VideoIdentities;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
@@ -16,10 +15,8 @@ import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -27,15 +24,17 @@ import org.jspecify.annotations.Nullable;
 final class AppendTarget {
     private final Storage storage;
     private final Location folder;
-    private final PublishedLabels published;
+    private final OutputSnapshot published;
+    private final VideoIdentities identities;
 
     /** @throws FlowCutException of type BadInput where the folder holds labels that nothing can be added to, and of type Config where they are of another store */
     AppendTarget(Storage storage, Location folder) {
         this.storage = storage;
         this.folder = folder;
-        published = new PublishedLabels(storage.files(), storage.artifacts(), folder);
+        published = new OutputSnapshot(storage.files(), storage.artifacts(), folder);
         published.requireKnown();
-        published.run().map(RunManifest::found).ifPresent(this::requireThisStore);
+        published.manifest().map(RunManifest::found).ifPresent(this::requireThisStore);
+        identities = new VideoIdentities(published, storage);
     }
 
     /** Reading the videos back from their labels would lose what another store still has. */
@@ -52,17 +51,9 @@ final class AppendTarget {
         }
     }
 
-    /** Keeps the ids of its videos from other videos of the same name, such as the next day's of the same camera. */
+    /** Lets its videos keep their ids wherever they lie, and keeps these from other videos of the same name, such as the next day's of the same camera. */
     void reserveIds(KnownVideos known) {
-        Map<String, PublishedLabels.Listed> byId =
-                Maps.uniqueIndex(published.videos(), PublishedLabels.Listed::videoId);
-        // Several rules may offer a video the same id, and the answer may take reading it.
-        Map<List<String>, Boolean> answers = new HashMap<>();
-        known.reserve(
-                byId.keySet(),
-                (id, uri) -> answers.computeIfAbsent(
-                        List.of(id, uri),
-                        any -> Objects.requireNonNull(byId.get(id)).isAt(uri, storage)));
+        known.reserve(identities);
     }
 
     /**
@@ -107,6 +98,6 @@ final class AppendTarget {
 
     /** The inputs that it does not have already. */
     List<VideoSource> lacking(List<VideoSource> inputs, PipelineConfig config) {
-        return UnchangedVideos.without(inputs, config, published, storage);
+        return identities.lacking(inputs, config);
     }
 }

@@ -3,8 +3,9 @@ package io.flowcut.worker.run;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.collection.PublishedLabels;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Output;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,25 +17,28 @@ public final class EndangeredVideos {
 
     /** Their ids, in the order of the output. */
     public static List<String> of(List<String> inputs, String out, FlowCutConfig config) {
-        JobOutput output = new JobOutput(RunFolder.root(out));
+        JobOutput output = new JobOutput(Output.root(out));
         try (AnyFiles files = new AnyFiles(config.storage().options(""))) {
             // As an input, the output folder stands for its own videos.
-            if (!output.hasLabels(files) || inputs.stream().map(RunFolder::root).anyMatch(output.place()::equals)) {
+            if (!output.hasLabels(files) || inputs.stream().map(Output::root).anyMatch(output.place()::equals)) {
                 return List.of();
             }
         }
-        try (Storage storage = new Storage(Job.store(config.storage(), out))) {
+        try (Storage storage = new Storage(Output.store(config.storage(), out))) {
             Map<String, String> given = new HashMap<>();
             new Preparation(storage, config, /* attributes= */ false, StepProgress.UNSHOWN, note -> {})
-                    .resolve(inputs, config.pipeline(), new StoredLabels(storage).videos(output.place()))
+                    .resolve(
+                            inputs,
+                            config.pipeline(),
+                            OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), output.place()))
                     .videos()
                     .forEach(video -> given.put(video.videoId(), video.uri()));
-            return new PublishedLabels(storage.files(), storage.artifacts(), output.place())
+            return new OutputSnapshot(storage.files(), storage.artifacts(), output.place())
                     .videos().stream()
                             .filter(video -> Optional.ofNullable(given.get(video.videoId()))
                                     .filter(uri -> video.isAt(uri, storage))
                                     .isEmpty())
-                            .map(PublishedLabels.Listed::videoId)
+                            .map(OutputSnapshot.Listed::videoId)
                             .toList();
         }
     }

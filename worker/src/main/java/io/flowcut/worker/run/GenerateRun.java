@@ -6,17 +6,20 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.GeneratedVideos;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
+import io.flowcut.worker.output.RunFacts;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
-import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
@@ -47,22 +50,21 @@ public record GenerateRun(IntConsumer finished) {
             throw FlowCutException.storage(
                     out, "holds frames or a run already; name another folder", new IOException("in use"));
         }
-        try (RunFolder folder = RunFolder.open(out.toString(), config.storage());
-                Storage storage = new Storage(config.storage().options(Job.defaultStore(out.toString())));
-                RunFolder.Staging staging = folder.stage(storage)) {
-            Path frames = folder.local().resolve(FRAMES);
-            List<VideoResult> videos =
-                    new GeneratedVideos(frames, storage, config.pipeline().matching()).write(clips, finished);
-            DatasetResult result = assemble(name, config.pipeline(), videos, storage, staging.uri());
-            staging.publish(result);
-            SummaryWriter writer = new SummaryWriter(staging, name, config, TRUTH);
-            RunSummary summary = writer.build(result, started, Instant.now());
-            writer.writeWithoutReport(result, summary);
-            return summary;
+        Path frames = Output.localFolder(out.toString(), config.storage()).resolve(FRAMES);
+        try (Storage storage = new Storage(config.storage().options(Output.defaultStore(out.toString())))) {
+            return Publication.ofGenerated(
+                    new Output(config, out.toString(), storage),
+                    staging -> {
+                        List<VideoResult> videos = new GeneratedVideos(
+                                        frames, storage, config.pipeline().matching())
+                                .write(clips, finished);
+                        return assemble(name, config.pipeline(), videos, storage, staging);
+                    },
+                    () -> new RunFacts(name, config, Provenance.of(TRUTH), "", 0, started, Instant.now()));
         }
     }
 
-    private static DatasetResult assemble(
+    private static DatasetAssembly.Assembled assemble(
             String name, PipelineConfig config, List<VideoResult> videos, Storage storage, String output) {
         ArtifactStore store = storage.artifacts();
         FrameNames names = FrameNames.stored(storage.artifacts());
@@ -76,6 +78,6 @@ public record GenerateRun(IntConsumer finished) {
         ArtifactRef recorded = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
         AssembleRequest request = new AssembleRequest(name, recorded, config, output);
         CheckedTracks checked = new CheckedTracks(storage.files(), output, store, recorded);
-        return new DatasetAssembly(store, names).process(request, TRUTH, folder, checked, frames -> {});
+        return new DatasetAssembly(store, names).process(request, Provenance.of(TRUTH), folder, checked, frames -> {});
     }
 }

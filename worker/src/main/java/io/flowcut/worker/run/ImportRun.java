@@ -2,12 +2,16 @@ package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.formats.labels.CvatTask;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.OutputWriter;
+import io.flowcut.worker.output.Revision;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
@@ -18,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleBiFunction;
 
 /**
@@ -40,24 +43,23 @@ public record ImportRun(FlowCutConfig config, String out) {
      * @param wanted id of the video that it belongs to; empty: the only one, or those that the file names or shows
      */
     public Report run(CvatImport file, Optional<String> wanted) {
-        try (Storage storage = CorrectedOutput.storage(config, out)) {
+        try (Storage storage = Output.openStorage(config, out)) {
             return run(file, wanted, storage);
         }
     }
 
     Report run(CvatImport given, Optional<String> wanted, Storage storage) {
-        CorrectedOutput output = new CorrectedOutput(config, out, storage);
-        try (CorrectedOutput.Writer writer = output.lock()) {
-            storage.check(output.root());
-            boolean unfinished = output.isUnfinished();
-            CorrectedOutput.Start start = output.start();
-            CheckedTracks checked = output.corrections(start);
+        Output output = new Output(config, out, storage);
+        storage.check(output.root());
+        try (OutputWriter writer = output.write(Output.PATIENCE)) {
+            OutputSnapshot base = writer.snapshot();
+            CheckedTracks checked = base.corrections();
             ArtifactStore store = storage.artifacts();
-            Map<String, VideoResult> videos = new TreeMap<>(new Outcomes(store).byId(start.found()));
+            Map<String, VideoResult> videos = new TreeMap<>(new Outcomes(store).byId(base.found()));
             // An export has the names that a model or a person gave.
             boolean named =
                     videos.values().stream().anyMatch(video -> video.naming().isPresent())
-                            || output.settings(start).pipeline().classes().enabled()
+                            || output.settingsOf(base).pipeline().classes().enabled()
                             || (given.classes().isEmpty() && checked.classes().size() > 1);
             CvatImport file = given.with(CvatImport.Option.NAMED_TRACKS, named);
             ToDoubleBiFunction<CvatTask, VideoResult> evidence =
@@ -78,12 +80,10 @@ public record ImportRun(FlowCutConfig config, String out) {
                     corrected.add(info.digest());
                 });
             }
-            if (!corrected.isEmpty() || classes || unfinished) {
-
-                writer.begin(start);
-                Predicate<VideoInfo> changed = unfinished ? checked::has : info -> corrected.contains(info.digest());
-                writer.publish(start, checked, video -> changed.test(video.info()));
-                writer.end();
+            if (!corrected.isEmpty() || classes || base.lacksCorrections()) {
+                writer.recordCorrections(base);
+                checked.write();
+                new Revision(writer).commit();
             }
             List<String> left = new ArrayList<>(file.unread());
             left.addAll(otherTasks);

@@ -2,15 +2,15 @@ package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.step.StepProgress;
-import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.service.FlowCutWorker;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -20,13 +20,11 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
-import io.flowcut.workflows.request.SelfTrainStage;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.common.Priority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -45,7 +43,12 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
         /** Checks what the job needs, and says what the service is asked to do. */
         Submission<T> submission(Opened job);
 
-        /** The folder that it works in and locks, given the output folder. */
+        /** Whether it waits while another job owns its output, and is not refused. */
+        default boolean waitsForOwner() {
+            return false;
+        }
+
+        /** The folder that has its log, given the output folder. */
         default String folder(String out) {
             return out;
         }
@@ -73,6 +76,10 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
             JobClasses.check(config.pipeline(), storage());
             worker.ifPresent(steps -> steps.check().accept(config.pipeline()));
             return config.pipeline();
+        }
+
+        private Opened startingNow() {
+            return new Opened(config, service, worker, storage, output, start, progress, Instant.now(), notes);
         }
 
         Preparation preparation() {
@@ -142,10 +149,11 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
             Kind<?> kind, FlowCutConfig config, String out, Optional<Priority> order, Jobs.Existing existing) {
         Instant started = Instant.now();
         LocalProgress local = new LocalProgress(listener::note);
-        JobOutput output = new JobOutput(RunFolder.root(out));
+        JobOutput output = new JobOutput(Output.root(out));
         try (TemporalService service = services.get();
                 Storage storage = new Storage(config.storage().shared());
-                JobStart start = new JobStart(storage, output.place(), service.client(), tracking, listener::note)) {
+                JobStart start =
+                        new JobStart(config, storage, output.place(), service.client(), tracking, listener::note)) {
             start.checkAccess();
             Opened job = new Opened(
                     config,
@@ -157,7 +165,8 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
                     local.progress(),
                     started,
                     listener::note);
-            Submission<?> submission = local.during("preparing", () -> kind.submission(job));
+            Submission<?> submission =
+                    prepare(kind, job, local, new StopSignal()).orElseThrow();
             Jobs.Submitted state = new JobSubmitter(job, submission, order).submit(existing);
             int videos = submission.opened() instanceof OpenedLabels labels
                     ? labels.request().videos()
@@ -173,7 +182,6 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
      * @return empty when it was stopped; what is finished is in the store then
      * @throws FlowCutException with the cause of a failed workflow; earlier output is untouched then
      */
-    @SuppressWarnings("try") // On a Temporal service, the folder is unlocked early.
     public <T> Optional<T> run(
             Kind<T> kind,
             FlowCutConfig config,
@@ -183,60 +191,82 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
             StopSignal stop) {
         Instant started = Instant.now();
         LocalProgress local = new LocalProgress(listener::note);
-        JobOutput output = new JobOutput(RunFolder.root(out));
+        JobOutput output = new JobOutput(Output.root(out));
         AtomicReference<@Nullable String> diskFull = new AtomicReference<>();
-        try (RunFolder folder = lock(kind.folder(out), output, config.storage())) {
-            listener.opened(folder.local().resolve(OutputNames.OWN));
-            // They load while the service starts.
-            NativeLibraries.begin();
-            try (TemporalService service = services.get();
-                    Storage storage =
-                            new Storage(service.durable() ? config.storage().shared() : store(config.storage(), out));
-                    JobStart start = new JobStart(storage, output.place(), service.client(), tracking, listener::note);
-                    Steps steps = pipeline.open(storage, config);
-                    FlowCutWorker worker =
-                            new FlowCutWorker(service, config.worker(), steps, start.jobs(), diskFull::set)) {
-                start.checkAccess();
-                if (service.durable()) {
-                    // Any worker may publish.
-                    folder.close();
-                } else {
-                    folder.lend();
-                }
-                // Before the folder is claimed, since a cancelled job that still owns it needs a worker to end.
-                worker.start();
-                Opened job = new Opened(
-                        config,
-                        service,
-                        Optional.of(steps),
-                        storage,
-                        output,
-                        start,
-                        local.progress(),
-                        started,
-                        listener::note);
-                Submission<T> submission = local.during("preparing", () -> kind.submission(job));
-                Jobs.Submitted state = new JobSubmitter(job, submission, order).submit(Jobs.Existing.RUN_AGAIN);
-                announce(service, submission.id(), state);
-                return work(job, submission, state == Jobs.Submitted.STARTED, worker, () -> {
-                    failIfFull(diskFull.get());
-                    failIfDeviceFailed();
-                    start.check();
-                    // Once earlier labels are being replaced, that is finished.
-                    return stop.exitCode().isPresent() && !folder.wasBorrowed();
-                });
+        Path own = Output.localFolder(kind.folder(out), config.storage()).resolve(OutputNames.OWN);
+        // The log in a folder that is taken is that of its owner.
+        boolean free = isFree(output);
+        if (free) {
+            listener.opened(own);
+        }
+        // They load while the service starts.
+        NativeLibraries.begin();
+        try (TemporalService service = services.get();
+                Storage storage = new Storage(
+                        service.durable() ? config.storage().shared() : Output.store(config.storage(), out));
+                JobStart start =
+                        new JobStart(config, storage, output.place(), service.client(), tracking, listener::note);
+                Steps steps = pipeline.open(storage, config);
+                FlowCutWorker worker =
+                        new FlowCutWorker(service, config.worker(), steps, start.jobs(), diskFull::set)) {
+            start.checkAccess();
+            // Before the folder is claimed, since a cancelled job that still owns it needs a worker to end.
+            worker.start();
+            Opened job = new Opened(
+                    config,
+                    service,
+                    Optional.of(steps),
+                    storage,
+                    output,
+                    start,
+                    local.progress(),
+                    started,
+                    listener::note);
+            Submission<T> submission = prepare(kind, job, local, stop).orElse(null);
+            if (submission == null) {
+                listener.note("stopped before the job had begun");
+                return Optional.empty();
             }
+            Jobs.Submitted state = new JobSubmitter(job, submission, order).submit(Jobs.Existing.RUN_AGAIN);
+            if (!free) {
+                listener.opened(own);
+            }
+            announce(service, submission.id(), state);
+            return work(job, submission, state == Jobs.Submitted.STARTED, worker, () -> {
+                failIfFull(diskFull.get());
+                failIfDeviceFailed();
+                start.check();
+                // A job that ends with this process finishes replacing the earlier labels.
+                boolean publishing = !service.durable()
+                        && submission.opened() instanceof OpenedLabels labels
+                        && RequestedLabels.isPublishing(labels);
+                return stop.exitCode().isPresent() && !publishing;
+            });
+        } catch (OutputTaken e) {
+            throw e.inACommand(Location.of(out));
         }
     }
 
-    private static RunFolder lock(String folder, JobOutput output, StorageConfig storage) {
-        try {
-            return RunFolder.open(folder, storage);
-        } catch (FolderInUse e) {
-            try (AnyFiles files = new AnyFiles(storage.options(""))) {
-                throw OutputOwnership.claimant(files, output.place())
-                        .map(job -> new FlowCutException(e.type(), e.getMessage() + ": the job " + job, e))
-                        .orElse(e);
+    /** Whether no job has claimed an output on a disk. The log of an output in S3 lies on this machine, and a request is not worth it. */
+    private static boolean isFree(JobOutput output) {
+        return output.place().path().isEmpty()
+                || OutputOwnership.claimant(DiskFiles.FAST, output.place()).isEmpty();
+    }
+
+    /** Says what the service is asked to do. It is empty when the stop was requested while the job waited for the owner of its output. */
+    private static <T> Optional<Submission<T>> prepare(
+            Kind<T> kind, Opened first, LocalProgress local, StopSignal stop) {
+        for (Opened next = first; ; next = next.startingNow()) {
+            Opened job = next;
+            try {
+                return Optional.of(local.during("preparing", () -> kind.submission(job)));
+            } catch (OutputTaken e) {
+                if (!kind.waitsForOwner()) {
+                    throw e;
+                }
+                if (!job.start().awaitTurn(e, stop)) {
+                    return Optional.empty();
+                }
             }
         }
     }
@@ -312,29 +342,5 @@ public record Job(Supplier<TemporalService> services, RunTracking tracking, List
             String remedy = "; when there is room, the same command resumes from what is finished";
             throw new FlowCutException(ErrorType.STORAGE, message + remedy);
         }
-    }
-
-    /**
-     * The configured store, or else that of an output folder. The stages of a self-training share the store of the folder above them.
-     *
-     * @param out a folder, or {@code s3://bucket/prefix}
-     */
-    public static StorageOptions store(StorageConfig config, String out) {
-        Location folder = Location.of(out);
-        List<String> stages =
-                List.of(SelfTrainStage.LABEL.folder(), SelfTrainStage.PREDICT.folder(), SelfTrainStage.COPY);
-        if (config.uri().isBlank() && stages.contains(folder.name())) {
-            try (AnyFiles files = new AnyFiles(config.options(""))) {
-                if (files.stat(folder.resolve(OutputNames.STORE_ABOVE)).isPresent()) {
-                    return config.options(defaultStore(folder.parent().toString()));
-                }
-            }
-        }
-        return config.options(defaultStore(out));
-    }
-
-    /** Where the store lies that an output folder has of its own. */
-    public static String defaultStore(String out) {
-        return RunFolder.root(out) + "/" + OutputNames.ARTIFACTS;
     }
 }

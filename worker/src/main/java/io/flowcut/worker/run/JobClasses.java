@@ -14,6 +14,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.ExampleExport;
 import io.flowcut.activities.models.encoder.ObjectCrop;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -93,7 +94,7 @@ final class JobClasses {
         if (labels.isPresent()) {
             LabelledDataset dataset = DatasetFinder.open(labels.get());
             dataset.categories().forEach(category -> order.add(category.name()));
-            new ExampleExport(dataset, new DatasetImages(dataset, RunFolder.root(given), storage))
+            new ExampleExport(dataset, new DatasetImages(dataset, Output.root(given), storage))
                     .namedByPeople(this::add);
         } else {
             ExampleFolder.read(storage.files(), folder, this::add);

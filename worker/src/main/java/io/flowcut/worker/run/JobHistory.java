@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.run.JobStatus.Gpu;
 import io.flowcut.worker.run.JobStatus.InWork;
 import io.flowcut.worker.run.JobStatus.Training;

@@ -13,6 +13,7 @@ import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -100,13 +101,16 @@ public record JobOutput(Location place) {
         }
     }
 
-    /** From now on the folder is that of a job. */
-    void mark(FileSystem files, String job, List<String> aliases) {
-        writeLines(
-                files,
-                OutputNames.JOB_ALIASES,
-                Stream.concat(Stream.of(job), aliases.stream()).toList());
-        writeLines(files, OutputNames.JOB, List.of(job));
+    /** Changes whenever a job publishes. */
+    Optional<FileSystem.Entry> lastPublication(FileSystem files) {
+        return files.statFile(place.resolve(OutputNames.JOB));
+    }
+
+    /** Whether a person has removed videos since the last job. */
+    boolean hasLostVideos(FileSystem files) {
+        return RunManifest.beside(files, place)
+                .filter(run -> run.changes().hasRemovalOnRequest())
+                .isPresent();
     }
 
     String owner(FileSystem files) {
@@ -118,11 +122,6 @@ public record JobOutput(Location place) {
         String owner = owner(files);
         List<String> all = read(files, OutputNames.JOB_ALIASES).lines().toList();
         return all.indexOf(owner) == 0 ? all : List.of(owner);
-    }
-
-    private void writeLines(FileSystem files, String name, List<String> lines) {
-        byte[] content = (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
-        files.write(place.resolve(name), out -> out.write(content));
     }
 
     private String read(FileSystem files, String name) {

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.tracking.TrackJob;
 import io.temporal.api.enums.v1.WorkflowExecutionStatus;
 import io.temporal.client.WorkflowClient;

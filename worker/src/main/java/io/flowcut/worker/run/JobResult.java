@@ -10,6 +10,10 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
+import io.flowcut.worker.output.SummaryReader;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.api.LabelResult;
@@ -23,7 +27,6 @@ import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
 import io.temporal.client.WorkflowExecutionDescription;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -126,19 +129,41 @@ public record JobResult(
     public LabelJob.Labelled labelled(Optional<String> copy) {
         StagedLabels labels = history().labels();
         Location written = Location.of(labels.opened().output());
-        Location wanted = copy.map(RunFolder::root).orElse(written);
-        Instant started = Instant.ofEpochMilli(labels.opened().startedMillis()).truncatedTo(ChronoUnit.SECONDS);
-        Optional<RunSummary> published = summary(wanted)
-                .filter(found ->
-                        found.digests().dataset().equals(labels.result().digest())
-                                && !Instant.parse(found.startedAt()).isBefore(started));
+        Location wanted = copy.map(Output::root).orElse(written);
+        if (!files.isFile(wanted.resolve(OutputNames.SUMMARY))
+                && files.isFile(wanted.resolve(OutputNames.PUBLISHING))) {
+            // Another writer is replacing the labels, or was killed while it did.
+            Output.openStorage(config, wanted.toString()).close();
+        }
+        Optional<RunSummary> present = summary(wanted);
+        Optional<RunSummary> published = present.filter(found ->
+                Publication.areOf(labels, found.startedAt(), found.digests().dataset()));
+        String report = wanted.resolve(OutputNames.REPORT).toString();
+        if (published.isEmpty()
+                && wanted.equals(written)
+                && present.filter(found -> isLater(found, labels)).isPresent()) {
+            if (present.get().appended() == null || run().getWorkflowType().equals(JobKind.LABELLING.released)) {
+                throw FlowCutException.badInput(written, "holds the labels of a later job");
+            }
+            listener.note(written + ": later jobs have added to it, and its run.json and report are theirs");
+            RunSummary own = SummaryReader.ofEarlierJob(present.get(), labels, as(LabelResult.class), ended());
+            return new LabelJob.Labelled(own, report, wanted, Optional.empty());
+        }
         LocalProgress local = new LocalProgress(listener::note);
         RunSummary summary =
                 published.orElseGet(() -> local.during("publishing", () -> complete(labels, wanted, local.progress())));
         Optional<String> page = labels.opened().untracked()
                 ? Optional.empty()
                 : track(wanted, summary, published.isEmpty() || !wanted.equals(written));
-        return new LabelJob.Labelled(summary, wanted.resolve(OutputNames.REPORT).toString(), wanted, page);
+        return new LabelJob.Labelled(summary, report, wanted, page);
+    }
+
+    private static boolean isLater(RunSummary found, StagedLabels job) {
+        return Instant.parse(found.startedAt()).toEpochMilli() > job.opened().startedMillis();
+    }
+
+    private Instant ended() {
+        return Objects.requireNonNull(run().getCloseTime());
     }
 
     /** Writes run.json and the report where the workers have not: into a copy, or for a job that a command of 0.5.0 or earlier submitted. */
@@ -150,35 +175,21 @@ public record JobResult(
             throw gone(written);
         }
         try (Storage storage = new Storage(config.storage().shared());
-                JobStart start = new JobStart(storage, wanted, service.client(), tracking, listener::note);
-                RunFolder folder = RunFolder.open(wanted.toString(), config.storage());
-                RunFolder.Staging staging = folder.stage(storage, progress)) {
+                JobStart start = new JobStart(config, storage, wanted, service.client(), tracking, listener::note)) {
+            Output output = new Output(config, wanted.toString(), storage);
+            storage.check(wanted);
             start.claim(id, JobKind.LABELLING);
             if (inPlace) {
-                staging.verify(labels.result());
-            } else {
-                if (summary(written)
-                        .filter(found -> !found.digests()
-                                        .dataset()
-                                        .equals(labels.result().digest())
-                                && Instant.parse(found.startedAt()).toEpochMilli() > opened.startedMillis())
-                        .isPresent()) {
-                    throw FlowCutException.badInput(written, "holds the labels of a later job");
-                }
-                staging.copyFrom(written.uri());
-                staging.publish(labels.result());
-                // An evaluation of the copy belongs to the job's run too.
-                files.list(
-                        written.resolve(OutputNames.TRACKING),
-                        file -> files.copy(
-                                file.location(), wanted.resolve(file.location().in(written))));
+                return Publication.inPlace(output, labels, ended(), progress);
             }
-            return new SummaryWriter(staging, opened.request(), config)
-                    .write(
-                            labels.result(),
-                            Instant.ofEpochMilli(opened.startedMillis()),
-                            Objects.requireNonNull(run().getCloseTime()))
-                    .summary();
+            RunSummary summary = Publication.copy(
+                    new Output(config, written.toString(), storage), output, labels, ended(), progress);
+            // An evaluation of the copy belongs to the job's run too.
+            files.list(
+                    written.resolve(OutputNames.TRACKING),
+                    file -> files.copy(
+                            file.location(), wanted.resolve(file.location().in(written))));
+            return summary;
         }
     }
 

@@ -8,12 +8,15 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.KeptInputs;
-import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.output.Claim;
+import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.assembly.AssemblyRequest;
@@ -23,6 +26,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.tracking.TrackJob;
 import io.flowcut.workflows.tracking.TrackedJob;
+import io.flowcut.workflows.upgrade.WrongWorker;
 import io.temporal.activity.Activity;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowExecutionDescription;
@@ -34,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -48,6 +53,7 @@ public final class JobStart implements AutoCloseable {
 
     private final Storage storage;
     private final Location folder;
+    private final Output output;
     private final WorkflowClient client;
     private final RunTracking tracking;
     private final JobTracker tracker;
@@ -55,10 +61,19 @@ public final class JobStart implements AutoCloseable {
     private final Set<String> jobs = ConcurrentHashMap.newKeySet();
     private Optional<OutputOwnership> ownership = Optional.empty();
     private Optional<Claim> claim = Optional.empty();
+    private String lastWait = "";
 
-    JobStart(Storage storage, Location folder, WorkflowClient client, RunTracking tracking, Consumer<String> notes) {
+    /** @param config how this process works */
+    JobStart(
+            FlowCutConfig config,
+            Storage storage,
+            Location folder,
+            WorkflowClient client,
+            RunTracking tracking,
+            Consumer<String> notes) {
         this.storage = storage;
         this.folder = folder;
+        output = new Output(config, folder.toString(), storage);
         this.client = client;
         this.tracking = tracking;
         this.notes = notes;
@@ -71,7 +86,8 @@ public final class JobStart implements AutoCloseable {
      *
      * @param read checks the request, and writes nothing
      */
-    public static <T> T ofActivity(Storage storage, RunTracking tracking, Supplier<Opening<T>> read) {
+    public static <T> T ofActivity(
+            FlowCutConfig worker, Storage storage, RunTracking tracking, Supplier<Opening<T>> read) {
         WorkflowClient client = Activity.getExecutionContext().getWorkflowClient();
         if (EmbeddedService.serves(client)) {
             return read.get().open().get();
@@ -84,8 +100,14 @@ public final class JobStart implements AutoCloseable {
         }
         try {
             Opening<T> opening = read.get();
-            try (JobStart start = new JobStart(storage, opening.folder(), client, tracking, LOG::info)) {
+            try (JobStart start = new JobStart(worker, storage, opening.folder(), client, tracking, LOG::info)) {
                 return start.open(job, opening.open());
+            } catch (OutputTaken e) {
+                // The workflow offers the step again after a timer, so the wait takes no slot that the owner may need.
+                throw opening.waitsForOwner()
+                        ? WrongWorker.failure(
+                                Activity.getExecutionContext().getInfo().getActivityType(), e.waits())
+                        : e;
             }
         } catch (FlowCutException e) {
             String output = new JobHistory(client, job)
@@ -103,8 +125,13 @@ public final class JobStart implements AutoCloseable {
      * A request that was read.
      *
      * @param open looks up what it names, and may write to its output folder
+     * @param waitsForOwner whether the job waits while another one owns the folder, and is not refused
      */
-    public record Opening<T>(Location folder, Supplier<T> open) {}
+    public record Opening<T>(Location folder, Supplier<T> open, boolean waitsForOwner) {
+        public Opening(Location folder, Supplier<T> open) {
+            this(folder, open, /* waitsForOwner= */ false);
+        }
+    }
 
     /** Whether the output of a request is one that every worker would find. */
     static boolean isPlace(String output) {
@@ -177,7 +204,7 @@ public final class JobStart implements AutoCloseable {
     /**
      * Takes the folder; called before anything is written to it. A further call does nothing.
      *
-     * @throws FlowCutException of type Config that names the job which owns it
+     * @throws OutputTaken that names the job which owns it
      */
     void claim(String id, JobKind kind) {
         if (claim.isEmpty()) {
@@ -204,6 +231,35 @@ public final class JobStart implements AutoCloseable {
         }
     }
 
+    /**
+     * Waits until the folder may be free, after {@link #claim} or what followed it has found it taken.
+     *
+     * @return false when the stop was requested first
+     */
+    boolean awaitTurn(OutputTaken refusal, StopSignal stop) {
+        if (!refusal.waits().equals(lastWait)) {
+            lastWait = refusal.waits();
+            notes.accept(lastWait);
+        }
+        OutputOwnership asked = ownership.orElseThrow();
+        asked.close();
+        claim = Optional.empty();
+        try {
+            do {
+                // Of two jobs that wait, one asks first.
+                if (stop.await(ThreadLocalRandom.current().nextLong(1000, 3000))) {
+                    return false;
+                }
+            } while (asked.isSurelyTaken());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        // This job may get another id, and the old one may be that of another user's job by then.
+        jobs.clear();
+        return true;
+    }
+
     /** Throws when the folder is no longer this job's. */
     void check() {
         ownership.ifPresent(OutputOwnership::check);
@@ -223,7 +279,7 @@ public final class JobStart implements AutoCloseable {
     private void prepareFolder(Object opened) {
         if (opened instanceof OpenedLabels labels) {
             KeptInputs.keep(storage.artifacts(), labels.output(), labels.request());
-            StagingFolder.clear(storage.files(), folder);
+            output.clearJobs();
         }
     }
 
@@ -278,7 +334,7 @@ public final class JobStart implements AutoCloseable {
     void abandon(JobEnd end) {
         try {
             check();
-            StagingFolder.clear(storage.files(), folder);
+            output.clearJobs();
             Claim own = claim.orElseThrow();
             release(own, () -> tracker.end(own, end));
         } catch (FlowCutException e) {

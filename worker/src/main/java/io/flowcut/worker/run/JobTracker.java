@@ -11,6 +11,8 @@ import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.output.Claim;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;

@@ -2,6 +2,7 @@ package io.flowcut.worker.run;
 
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.Pollers;
 import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.TaskQueues;

@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.step.JobContext;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.JobContexts;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.TaskQueues;

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.evaluation.LabelChanges;
 import io.flowcut.activities.objects.MaskSpill;
@@ -17,6 +18,7 @@ import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -67,9 +69,9 @@ public final class LabelComparison {
 
     private record Labels(Location root, ArtifactRef found, CheckedTracks checked) {
         static Labels of(FlowCutConfig config, Storage storage, Location folder) {
-            CorrectedOutput output = new CorrectedOutput(config, folder.toString(), storage);
-            CorrectedOutput.Start start = output.start();
-            return new Labels(output.root(), start.found(), output.corrections(start));
+            Output output = new Output(config, folder.toString(), storage);
+            OutputSnapshot labels = output.snapshot();
+            return new Labels(output.root(), labels.found(), labels.corrections());
         }
     }
 

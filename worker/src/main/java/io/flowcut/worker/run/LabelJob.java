@@ -3,6 +3,7 @@ package io.flowcut.worker.run;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
@@ -76,6 +77,11 @@ public record LabelJob(
         return submission(job, opened, result -> result.labelled(Optional.empty()));
     }
 
+    @Override
+    public boolean waitsForOwner() {
+        return append;
+    }
+
     /** The labels that this job asks for. Their inputs are as the user typed them, since messages name them. */
     RequestedLabels labels(Job.Opened job) {
         return new RequestedLabels(request(job, inputs), "", job.preparation());
@@ -90,8 +96,8 @@ public record LabelJob(
         OpenedLabels opened =
                 new OpenedLabels(request, found.output(), id, job.started().toEpochMilli(), !tracked, aliases);
         boolean overwritten = job.service().durable()
-                && (replace || append)
-                && !job.output().isOf(job.storage().files(), id);
+                && (((replace || append) && !job.output().isOf(job.storage().files(), id))
+                        || job.output().hasLostVideos(job.storage().files()));
 
         // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
         // for them.

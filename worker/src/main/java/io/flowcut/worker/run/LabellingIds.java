@@ -1,6 +1,7 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -19,7 +20,7 @@ record LabellingIds(List<String> inputs, PipelineConfig given, DatasetRequest by
     /** The first is the one by which workers of every release know an application's request. */
     List<DatasetRequest> all() {
         List<String> normalised =
-                inputs.stream().map(input -> RunFolder.root(input).toString()).toList();
+                inputs.stream().map(input -> Output.root(input).toString()).toList();
         return List.of(byNames(inputs), byNames(normalised), byVideos);
     }
 

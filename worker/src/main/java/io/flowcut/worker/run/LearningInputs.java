@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionFolder;
 import io.flowcut.activities.output.LabelFiles;
@@ -18,6 +19,7 @@ import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.UnusedRows;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PromptsConfig;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds what a model is to learn from, and what it is to label. It learns from the prompts, from the corrections of an output folder that is named in their
@@ -79,7 +82,7 @@ public final class LearningInputs {
         asked = labels.asked();
         storage = labels.preparation().storage();
         files = storage.files();
-        output = RunFolder.root(asked.output());
+        output = Output.root(asked.output());
         given = output.resolve(OutputNames.GIVEN);
     }
 
@@ -87,11 +90,11 @@ public final class LearningInputs {
         // The output folder that is learned from, if the prompts name one or there are none.
         String path = settings.prompts().path();
         Optional<Location> source =
-                Optional.of(path.isEmpty() ? output : RunFolder.root(path)).filter(this::isOutput);
+                Optional.of(path.isEmpty() ? output : Output.root(path)).filter(this::isOutput);
         PipelineConfig config =
                 source.map(folder -> withPromptsOf(folder, settings)).orElse(settings);
-        boolean again = asked.inputs().size() == 1
-                && RunFolder.root(asked.inputs().get(0)).equals(output);
+        boolean again =
+                asked.inputs().size() == 1 && Output.root(asked.inputs().get(0)).equals(output);
         if (again && !source.equals(Optional.of(output))) {
             throw badInput(output, "is the output folder; to learn from other labels, name the videos");
         }
@@ -176,9 +179,14 @@ public final class LearningInputs {
         if (!files.isFolder(folder)) {
             return false;
         }
+        new Output(worker, folder.toString(), storage)
+                .settle(labels.preparation().progress());
         boolean found = LabelRun.find(files, folder).isPresent();
-        if (!found && files.isFile(folder.resolve(OutputNames.IMPORT))) {
-            // This is tried again, since run.json is gone only while a review writes its edits.
+        if (!found
+                && Stream.of(OutputNames.IMPORT, OutputNames.PUBLISHING)
+                        .map(folder::resolve)
+                        .anyMatch(files::isFile)) {
+            // This is tried again, since run.json is gone only while a commit is carried out.
             throw FlowCutException.storage(
                     folder, "its labels are being written; if a review was killed, start it again", null);
         }
@@ -187,9 +195,9 @@ public final class LearningInputs {
 
     /** The prompts that an output was made from are a person's work as well. */
     private PipelineConfig withPromptsOf(Location folder, PipelineConfig settings) {
-        JsonNode summary = CorrectedOutput.summary(files, folder, JsonNode.class);
+        LabelRun summary = summaryOf(folder);
         PromptsConfig earlier =
-                ConfigLoader.ofRun(summary.path("config")).pipeline().prompts();
+                ConfigLoader.ofRun(summary.config().sections()).pipeline().prompts();
         boolean partial = earlier.addMissing() || settings.prompts().addMissing();
         String path = placeOfPrompts(folder, summary, earlier.path());
         Map<String, Object> changed = Map.of("path", path, "learn", true, "addMissing", partial);
@@ -197,16 +205,16 @@ public final class LearningInputs {
     }
 
     /** @param path as it was given; a relative one is of the directory in which the output was labelled */
-    private String placeOfPrompts(Location folder, JsonNode summary, String path) {
+    private String placeOfPrompts(Location folder, LabelRun summary, String path) {
         if (path.isEmpty()) {
             return path;
         }
-        String recorded = summary.path("promptsPath").textValue();
-        if (recorded != null) {
+        String recorded = summary.promptsPath();
+        if (!recorded.isEmpty()) {
             return exists(recorded) || !exists(path) ? recorded : path;
         }
         Location file = folder.resolve(PROMPTS_PLACE);
-        Optional<String> left = CorrectedOutput.read(files, file, JsonNode.class)
+        Optional<String> left = RunSettings.read(files, file, JsonNode.class)
                 .map(places -> places.path(path).textValue())
                 .filter(this::exists);
         if (left.isEmpty() || files.stat(file).orElseThrow().modified().isBefore(endOf(summary))) {
@@ -227,9 +235,12 @@ public final class LearningInputs {
     }
 
     /** Rounded up, since run.json has the start in whole seconds. */
-    private static Instant endOf(JsonNode summary) {
-        Instant started = Instant.parse(summary.path("startedAt").asText());
-        return started.plusSeconds(summary.path("seconds").asLong() + 2);
+    private static Instant endOf(LabelRun summary) {
+        return summary.started().plusSeconds((long) summary.seconds() + 2);
+    }
+
+    private LabelRun summaryOf(Location folder) {
+        return LabelRun.asRecorded(new LabelFiles(files), folder.toString());
     }
 
     /** The videos of an output folder, where they lie now. */
@@ -247,8 +258,8 @@ public final class LearningInputs {
     }
 
     private List<VideoInfo> labelledInto(Location folder) {
-        CorrectedOutput.Start start = new CorrectedOutput(worker, folder.toString(), storage).start();
-        return Streams.stream(new Outcomes(storage.artifacts()).labelled(start.found()))
+        OutputSnapshot labelled = new Output(worker, folder.toString(), storage).snapshot();
+        return Streams.stream(new Outcomes(storage.artifacts()).labelled(labelled.found()))
                 .map(VideoResult::info)
                 .toList();
     }
@@ -259,8 +270,7 @@ public final class LearningInputs {
 
     /** The videos that the output's model has learned from and not labelled. Their corrections and prompts are kept, so they need no other output. */
     private List<VideoInfo> onlyTaughtBefore() {
-        JsonNode summary = CorrectedOutput.summary(files, output, JsonNode.class);
-        if (!summary.at("/config/prompts/learn").asBoolean() || !isOutput(given)) {
+        if (!summaryOf(output).config().sections().at("/prompts/learn").asBoolean() || !isOutput(given)) {
             return List.of();
         }
         Set<String> own = videosOf(output).stream().map(SourceVideo::digest).collect(Collectors.toSet());
@@ -296,7 +306,7 @@ public final class LearningInputs {
      * @param corrected the digests of those of the earlier videos that have corrections
      */
     private Videos find(PipelineConfig config, List<SourceVideo> ofSource, Set<String> corrected) {
-        KnownVideos known = new StoredLabels(storage).videos(output);
+        KnownVideos known = OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), output);
         Preparation.Inputs inputs = labels.preparation().resolve(asked.inputs(), config, known);
         unused = inputs.unused();
         List<SourceVideo> earlier = ofSource.stream()

@@ -7,6 +7,8 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.worker.output.Claim;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.error.FlowCutException;
@@ -36,13 +38,10 @@ import org.slf4j.LoggerFactory;
  * at least one sees the other, so this needs no conditional write, which not every S3 service has.
  */
 final class OutputOwnership implements AutoCloseable {
-    /** A process that has not renewed its claim for so long is dead. */
-    static final Duration PROCESS_LEASE = Duration.ofMinutes(1);
-
-    /** The same for a job whose Temporal service cannot be asked from here. */
+    /** A job whose Temporal service cannot be asked from here is dead when it has not renewed its claim for so long. */
     static final Duration JOB_LEASE = Duration.ofDays(1);
 
-    private static final Duration PATIENCE = PROCESS_LEASE.plusSeconds(15);
+    private static final Duration PATIENCE = Claim.PROCESS_LEASE.plusSeconds(15);
     private static final Logger LOG = LoggerFactory.getLogger(OutputOwnership.class);
 
     private final FileSystem files;
@@ -97,12 +96,15 @@ final class OutputOwnership implements AutoCloseable {
     private record Copied() implements Verdict {}
 
     /**
+     * @param remedy as in {@link OutputTaken}, like {@code localJob}
      * @param mayPass whether a short wait may show that the folder is free
      * @param cancelled the owner, if it only needs a worker to end
      */
-    private record Taken(String why, boolean mayPass, Optional<String> cancelled) implements Verdict {
-        Taken(String why, boolean mayPass) {
-            this(why, mayPass, Optional.empty());
+    private record Taken(
+            String why, String remedy, boolean mayPass, Optional<String> cancelled, Optional<String> localJob)
+            implements Verdict {
+        Taken(String why, String remedy, boolean mayPass) {
+            this(why, remedy, mayPass, Optional.empty(), Optional.empty());
         }
     }
 
@@ -110,7 +112,7 @@ final class OutputOwnership implements AutoCloseable {
      * Takes the folder.
      *
      * @param notes is told of a wait
-     * @throws FlowCutException of type Config that names the job which owns the folder
+     * @throws OutputTaken that names the job which owns the folder
      */
     Claim take(Rivals others, Consumer<String> notes) {
         Instant deadline = Instant.now().plus(PATIENCE);
@@ -123,7 +125,7 @@ final class OutputOwnership implements AutoCloseable {
                     .findFirst()
                     .or(this::byReleasedJob);
             if (taken.isEmpty()) {
-                long period = PROCESS_LEASE.toSeconds() / 3;
+                long period = Claim.PROCESS_LEASE.toSeconds() / 3;
                 Future<?> unused = renewal.scheduleWithFixedDelay(this::renew, period, period, TimeUnit.SECONDS);
                 rivals.forEach((claim, verdict) -> {
                     if (verdict instanceof Ended dead) {
@@ -135,17 +137,25 @@ final class OutputOwnership implements AutoCloseable {
                 return own;
             }
             withdraw();
-            String message = folder + ": belongs to " + taken.get().why();
+            OutputTaken refusal = new OutputTaken(
+                    folder, taken.get().why(), taken.get().remedy(), taken.get().localJob());
             if (!taken.get().mayPass() || Instant.now().isAfter(deadline)) {
-                throw FlowCutException.config(message);
+                throw refusal;
             }
             taken.get().cancelled().ifPresent(others::cancelled);
             if (first) {
-                notes.accept(message + "; waiting");
+                notes.accept(refusal.getMessage() + "; waiting");
             }
             Uninterruptibles.sleepUninterruptibly(
                     Duration.ofMillis(ThreadLocalRandom.current().nextLong(200, 2000)));
         }
+    }
+
+    /** Whether another job is sure to own the folder still. It writes nothing, so any number of jobs can wait by it. */
+    boolean isSurelyTaken() {
+        return Claim.all(files, folder, file -> false).stream()
+                .map(claim -> claim.owner().firstRun().isEmpty() ? judgeProcess(claim) : judgeJob(claim))
+                .anyMatch(verdict -> verdict instanceof Taken taken && !taken.mayPass());
     }
 
     /** A self-training also owns the folders of its stages. */
@@ -224,7 +234,7 @@ final class OutputOwnership implements AutoCloseable {
         }
         boolean sameJob = durable && other.job().equals(owner.job());
         // The service may have been started anew without its data. The workers of another one would renew the claim.
-        Duration lease = sameJob ? PROCESS_LEASE : JOB_LEASE;
+        Duration lease = sameJob ? Claim.PROCESS_LEASE : JOB_LEASE;
         if (isOfThisService(other) || claim.isOlderThan(lease)) {
             return new Ended(JobEnd.stopped(claim.renewed(), "its Temporal service has lost the job"));
         }
@@ -232,6 +242,7 @@ final class OutputOwnership implements AutoCloseable {
                 "the job " + other.job()
                         + ", whose Temporal service this command does not use; if that job has ended, delete "
                         + claim.file(),
+                "",
                 sameJob && !wasRenewed(claim));
     }
 
@@ -256,14 +267,16 @@ final class OutputOwnership implements AutoCloseable {
         if (run.getRawDescription().getWorkflowExtendedInfo().getCancelRequested()) {
             return new Taken(
                     "the job " + job + ", which is being cancelled and needs a worker to end",
+                    "",
                     /* mayPass= */ true,
-                    Optional.of(job));
+                    Optional.of(job),
+                    Optional.empty());
         }
         return job.equals(owner.job())
                 ? new SameJob()
                 : new Taken(
-                        "the job " + job
-                                + ", which has not ended; wait for it, end it with flowcut cancel, or name another folder",
+                        "the job " + job + ", which has not ended",
+                        "; wait for it, end it with flowcut cancel, or name another folder",
                         /* mayPass= */ false);
     }
 
@@ -274,7 +287,7 @@ final class OutputOwnership implements AutoCloseable {
         Optional<Long> found =
                 ProcessHandle.of(process.pid()).filter(any -> here).map(Claim.Holder::start);
         boolean alive = found.equals(Optional.of(process.startMillis())) || wasRenewed(claim);
-        if ((here && found.isEmpty()) || claim.isOlderThan(PROCESS_LEASE)) {
+        if ((here && found.isEmpty()) || claim.isOlderThan(Claim.PROCESS_LEASE)) {
             // It may have started its job just before it died.
             return running(other.job())
                     .map(this::judgeRun)
@@ -284,7 +297,10 @@ final class OutputOwnership implements AutoCloseable {
         boolean submits = !other.service().isEmpty();
         return new Taken(
                 "the job " + other.job() + " of the process " + process.pid() + " on " + process.host(),
-                submits || !alive);
+                "",
+                submits || !alive,
+                Optional.empty(),
+                Optional.of(other.job()).filter(job -> here && !submits));
     }
 
     /** The commands of 0.5.0 and earlier wrote no claim, but the id of a submitted labelling. */

@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
@@ -53,7 +54,7 @@ public record Preparation(
     DatasetRequest request(
             List<String> named, String name, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
         Location folder = Location.of(RunManifest.published(output));
-        KnownVideos known = new StoredLabels(storage).videos(folder);
+        KnownVideos known = OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), folder);
         Listed listed = list(named, name, config, output, known);
         check.accept(listed.request());
         LayoutAdvice.of(listed.found().videos(), listed.request().config().dataset(), storage.files())
@@ -65,7 +66,12 @@ public record Preparation(
 
     /** Writes to the store again what {@link #request} wrote there for the same inputs, and nothing to the output folder. */
     public void restore(List<String> inputs, PipelineConfig config, String output) {
-        list(inputs, "", config, output, new StoredLabels(storage).videos(Location.of(output)));
+        list(
+                inputs,
+                "",
+                config,
+                output,
+                OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), Location.of(output)));
     }
 
     private record Listed(Prepared found, DatasetRequest request) {}

@@ -1,14 +1,19 @@
 package io.flowcut.worker.run;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagingFolder;
-import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.UnusedRows;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.KeptArena;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
+import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -29,8 +34,9 @@ import java.util.function.Supplier;
  * @param run names the staging folder of a stage; empty for a job of its own
  */
 public record RequestedLabels(LabelRequest asked, String run, Preparation preparation) {
-    /** The same for every stage of a self-training, so that the next run clears what a killed one has staged. */
-    public static final String STAGE = "self-training";
+    /** The staging folders of the last jobs that this process has begun to publish. */
+    private static final Cache<String, Boolean> PUBLISHING =
+            Caffeine.newBuilder().maximumSize(100).build();
 
     /**
      * Finds the videos of an application's request, and looks whether the output folder is free. Its inputs may hold other videos every night.
@@ -48,8 +54,14 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
      * @param claim is given the id of that job before anything is written to the output folder
      */
     OpenedLabels openForCommand(PipelineConfig given, PipelineConfig resolved, Consumer<String> claim) {
+        FileSystem files = preparation.storage().files();
+        Optional<FileSystem.Entry> lastJob = asked.append() ? output().lastPublication(files) : Optional.empty();
         return open(given, resolved, ids -> {
             claim.accept(WorkflowIds.dataset(ids.byVideos()));
+            if (asked.append() && !output().lastPublication(files).equals(lastJob)) {
+                // The ids of the new videos may be taken by now.
+                throw new OutputTaken(output().place(), "a job that has just added to it", "", Optional.empty());
+            }
             requireOwnOutput(List.of(ids.byVideos()));
         });
     }
@@ -104,8 +116,9 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     private OpenedLabels stage(PipelineConfig given, Supplier<DatasetRequest> find) {
         long started = System.currentTimeMillis();
         preparation.storage().check(output().place());
-        Publication.finish(output().place(), preparation.storage(), preparation.worker(), preparation.progress());
+        new Output(preparation.worker(), output().uri(), preparation.storage()).settle(preparation.progress());
         DatasetRequest found = find.get();
+        new KeptArena(preparation.storage().files(), output().place()).remember(found.config());
         List<String> ids = ids(given, found).all().stream()
                 .map(WorkflowIds::dataset)
                 .distinct()
@@ -142,29 +155,18 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         return JobOutput.of(asked.output());
     }
 
-    /** Brings finished labels to their place, and writes run.json and the report; after a failure at any point it can be called again. */
+    /** Commits finished labels with their run.json and their report; after a failure at any point it can be called again. */
     public static LabelJob.Labelled publish(
             StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
-        try (RunFolder folder = RunFolder.openForStep(labels.opened().output(), config.storage())) {
-            return new Publication(labels, storage, config).process(folder, progress);
-        }
+        PUBLISHING.put(labels.opened().request().output(), true);
+        Output output = new Output(config, labels.opened().output(), storage);
+        RunSummary summary = Publication.ofJob(output, labels, progress);
+        return new LabelJob.Labelled(
+                summary, output.root().resolve(OutputNames.REPORT).toString(), output.root(), Optional.empty());
     }
 
-    /**
-     * Removes what was staged of some labels.
-     *
-     * @throws FolderInUse while a run of this machine works in their output folder, which may be one that publishes them
-     */
-    @SuppressWarnings("try") // The folder is open for its lock alone.
-    public static void discard(OpenedLabels opened, Storage storage, FlowCutConfig config) {
-        Location staging = Location.of(opened.request().output());
-        if (storage.files().isFolder(staging)) {
-            try (RunFolder locked = RunFolder.openForStep(opened.output(), config.storage())) {
-                // Without this file, no later attempt takes the masks that are left for all of them.
-                storage.files().delete(new PackedFolder(storage.files(), staging).labelFile());
-                storage.files().deleteAll(StagedChanges.folder(staging));
-                storage.files().deleteAll(staging);
-            }
-        }
+    /** Whether this process has begun to publish some labels. */
+    static boolean isPublishing(OpenedLabels labels) {
+        return PUBLISHING.getIfPresent(labels.request().output()) != null;
     }
 }

@@ -5,13 +5,17 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.SelfTrainStage;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,13 +26,10 @@ public final class RunSettings {
 
     /** Those that differ from the defaults, by their keys. {@link LearningInputs} finds the prompts and their settings. */
     public static Map<String, Object> toLearnAgain(FileSystem files, Location output) {
-        PipelineConfig labelled = pipeline(CorrectedOutput.summary(files, output, JsonNode.class));
+        PipelineConfig labelled = pipeline(LabelRun.asRecorded(new LabelFiles(files), output.toString()));
         boolean learned = labelled.prompts().learn();
         // The model's labels have only some settings of the request. The labels that it learned from have all.
-        Optional<JsonNode> given = learned
-                ? CorrectedOutput.read(
-                        files, output.resolve(OutputNames.GIVEN).resolve(OutputNames.SUMMARY), JsonNode.class)
-                : Optional.empty();
+        Optional<LabelRun> given = learned ? LabelRun.find(files, output.resolve(OutputNames.GIVEN)) : Optional.empty();
         FlowCutConfig config =
                 FlowCutConfig.DEFAULT.with(given.map(RunSettings::pipeline).orElse(labelled));
         Map<String, Object> settings = ConfigLoader.asRequest(config);
@@ -46,24 +47,33 @@ public final class RunSettings {
         return key.matches("(footage|chunk|dataset|crf|matching|prediction)[.].*|fixed[.]count");
     }
 
-    private static PipelineConfig pipeline(JsonNode summary) {
-        return ConfigLoader.ofRun(summary.path("config")).pipeline();
+    private static PipelineConfig pipeline(LabelRun summary) {
+        return ConfigLoader.ofRun(summary.config().sections()).pipeline();
     }
 
     /** The stages have them; run.json has those of the worker or the review that wrote it last. */
     private static Map<String, Object> ofTraining(FileSystem files, Location stages) {
         Map<String, Object> settings = new HashMap<>();
         Location dataset = stages.resolve(SelfTrainStage.ASSEMBLE.folder()).resolve("dataset.json");
-        CorrectedOutput.read(files, dataset, JsonNode.class)
+        read(files, dataset, JsonNode.class)
                 .map(description -> Json.COMPACT.convertValue(description.at("/config/assembly"), AssemblyConfig.class))
                 .ifPresent(assembly -> settings.putAll(ConfigSchema.values(assembly)));
         Location training = stages.resolve(SelfTrainStage.TRAIN.folder()).resolve("config.json");
-        CorrectedOutput.read(files, training, TrainingConfig.class)
-                .ifPresent(config -> settings.putAll(ConfigSchema.values(config)));
+        read(files, training, TrainingConfig.class).ifPresent(config -> settings.putAll(ConfigSchema.values(config)));
         // Each round chooses these itself.
         settings.remove("assembly.valShare", 0.0);
         settings.remove(
                 "network.weights", stages.resolve(OutputNames.WARM_START).toString());
         return settings;
+    }
+
+    /** A small file of JSON that a job has left; empty when there is none. */
+    static <T> Optional<T> read(FileSystem files, Location file, Class<T> type) {
+        byte[] content = files.read(file).orElse(null);
+        try {
+            return content == null ? Optional.empty() : Optional.ofNullable(Json.COMPACT.readValue(content, type));
+        } catch (IOException e) {
+            throw FlowCutException.badInput(file, "not that of flowcut label: " + e.getMessage());
+        }
     }
 }

@@ -7,6 +7,8 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
 import io.flowcut.worker.experiments.RegisteredModels;
+import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
@@ -154,7 +156,7 @@ public final class Submissions {
             Function<JobResult, T> result) {
         Map<String, Object> settings = forAllWorkers(SelfTrainSettings.asRequest(config), config);
         List<String> places = inputs.stream().map(Submissions::absolute).toList();
-        String out = new JobOutput(RunFolder.root(output)).uri();
+        String out = new JobOutput(Output.root(output)).uri();
         SelfTrainRequest request = new SelfTrainRequest(places, out, settings, Optional.of(name), model, replace);
         String id = WorkflowIds.selfTraining(name, places, out, settings);
         String action = config.pipeline().prompts().learn() ? "Learn and label" : "Self-train";
@@ -179,7 +181,7 @@ public final class Submissions {
     }
 
     static String absolute(String place) {
-        return Location.of(place).path().isPresent() ? RunFolder.root(place).toString() : place;
+        return Location.of(place).path().isPresent() ? Output.root(place).toString() : place;
     }
 
     /** A path is looked at here, so that a typing error is refused before the job starts. */

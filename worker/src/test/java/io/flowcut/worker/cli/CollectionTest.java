@@ -1,12 +1,15 @@
 package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
@@ -14,8 +17,13 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.testing.FileTree;
+import io.flowcut.activities.testing.Golden;
+import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.worker.run.CameraClips;
+import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.service.ProgramProcess;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -25,11 +33,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An output that grows from day to day, while its videos expire. */
@@ -272,8 +284,220 @@ class CollectionTest extends CommandTest {
         assertThat(folder.resolve("out/annotations.json")).hasContent("{}");
     }
 
+    /** Labels the left and the right half of one file by a list. */
+    private void labelHalves() throws Exception {
+        clip("videos/cages", 0);
+        Files.writeString(
+                folder.resolve("list.csv"),
+                "path,video_id,region\nvideos/cages.mp4,left,\"0,0,48,64\"\nvideos/cages.mp4,right,\"48,0,48,64\"\n");
+        labelled("list.csv", "--append");
+    }
+
+    @Test
+    void theCorrectionsOfARemovedRegionShowInNoOtherOneAndComeBackWithIt() throws Exception {
+        labelHalves();
+        drawACar("left");
+        List<List<Object>> before = List.of(tracks("left"), tracks("right"));
+
+        succeed("remove", "left", "--from", path("out"));
+
+        assertThat(tracks("right")).isEqualTo(before.get(1));
+        assertThat(json("out/run.json").get("warningDetails").findValuesAsText("kind"))
+                .contains("removedOnRequest", "unappliedCorrections");
+        labelled("list.csv", "--append");
+        assertThat(List.of(tracks("left"), tracks("right"))).isEqualTo(before);
+    }
+
+    @Test
+    void regionsStayRegionsWhenTheirFileIsGivenByItsFolderOrHasMoved() throws Exception {
+        labelHalves();
+        JsonNode before = json("out/run.json");
+
+        labelled("videos", "--append");
+        assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 2");
+        Files.move(
+                folder.resolve("videos/cages.mp4"),
+                Files.createDirectory(folder.resolve("videos/monday")).resolve("x.mp4"));
+        labelled("videos", "--append");
+        assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 2");
+        assertThat(json("out/run.json").get("videos").findValuesAsText("uri"))
+                .allMatch(uri -> uri.endsWith("monday/x.mp4"));
+        labelled("videos", "--append", "--end", "30f");
+
+        assertThat(ids()).containsExactly("left", "right", "x");
+        for (String field : List.of("/videos/0/footage", "/videos/1/footage", "/videos/1/ignored")) {
+            assertThat(json("out/run.json").at(field)).as(field).isEqualTo(before.at(field));
+        }
+    }
+
+    @Test
+    void eachCameraIsMeasuredByTheArenaOfItsOwnJob() throws Exception {
+        clip("first/a", 0);
+        clip("second/b", 1);
+        Files.writeString(folder.resolve("first.yaml"), "all:\n  scale: 40cm/96\n");
+        Files.writeString(folder.resolve("second.yaml"), "all:\n  scale: 80cm/96\n");
+
+        labelled("first", "--append", "--arena", path("first.yaml"));
+        labelled("second", "--append", "--arena", path("second.yaml"));
+
+        ArenaFile kept = ArenaFile.read(DiskFiles.FAST, Location.of(path("out/arena.yaml")));
+        for (JsonNode video : json("out/run.json").get("videos")) {
+            String id = video.get("videoId").asText();
+            ArenaFile given =
+                    ArenaFile.read(DiskFiles.FAST, Location.of(path(id.equals("a") ? "first.yaml" : "second.yaml")));
+            assertThat(kept.of(id, video.get("digest").asText())).isEqualTo(given.all());
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"31aa8f7f", "feac3180", "a24d72ef"})
+    @ValueSource(strings = {"files", "packed"})
+    void aNightWithAnEmptyInboxSucceedsAndAnEstimateCountsOnlyWhatAJobHasLabelled(String layout) throws Exception {
+        Files.createDirectory(folder.resolve("inbox"));
+        labelled("inbox", "--append", "--layout", layout);
+        assertThat(ids()).isEmpty();
+        for (int night = 0; night < 3; night++) {
+            Path file = clip("inbox/v" + night, night);
+            labelled("inbox", "--append");
+            Files.delete(file);
+        }
+        succeed("plan", "--measured", path("out"), "--frames", "1000", "--json");
+        JsonNode run = json("out/run.json");
+        JsonNode steps = run.get("steps");
+        double work = run.get("seconds").asDouble()
+                - steps.get(steps.size() - 1).get("seconds").asDouble();
+        JsonNode plan =
+                Json.COMPACT.readTree(Iterables.getLast(out.toString().lines().toList()));
+        assertThat(plan.get("secondsPerFrame").asDouble()).isEqualTo(work / CameraClips.FRAMES);
+        assertThat(plan.get("videos").asInt()).isEqualTo(1000 / CameraClips.FRAMES);
+
+        labelled("inbox", "--append");
+
+        assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 3");
+        assertThat(label("inbox")).as("without --append").isEqualTo(1);
+        assertThat(label("nowhere", "--append")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "packed"})
+    void afterTheStepsOfTheManualNoFileNamesARemovedVideo(String layout) throws Exception {
+        clip("videos/a", 0);
+        Path secret = clip("videos/confidential", 1);
+        labelled("videos", "--layout", layout);
+        drawACar("confidential");
+
+        Files.delete(secret);
+        Files.delete(folder.resolve("out/checked/confidential.json"));
+        succeed("remove", "confidential", "--from", path("out"));
+        Path known = folder.resolve("out").resolve(OutputNames.VIDEO_IDS);
+        Files.write(
+                known,
+                Files.readAllLines(known).stream()
+                        .filter(line -> !line.contains("confidential"))
+                        .toList());
+        DiskFiles.FAST.deleteAll(Location.of(folder.resolve("out").resolve(OutputNames.TRACKING)));
+        Files.deleteIfExists(folder.resolve("out/.flowcut/log.txt"));
+        succeed("gc", path("out"), "--older-than", "0");
+
+        for (Path file : FileTree.files(folder.resolve("out"))) {
+            assertThat(file + Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .as("%s", file)
+                    .doesNotContain("confidential");
+        }
+    }
+
+    @Test
+    void aSecondCommandThatAppendsWaitsForTheFirst() throws Exception {
+        clip("day1/cam", 0);
+        clip("day2/cam", 1);
+
+        List<CompletableFuture<Outputs.Run>> both = Stream.of("day1", "day2")
+                .map(day -> CompletableFuture.supplyAsync(
+                        () -> Outputs.run(List.of(
+                                "label",
+                                path(day),
+                                "--out",
+                                path("out"),
+                                "--append",
+                                "--set",
+                                "storage.scratch=" + path(day + "-scratch"))),
+                        work -> new Thread(work).start()))
+                .toList();
+
+        assertThat(both.stream().map(CompletableFuture::join))
+                .allSatisfy(run -> assertThat(run.exitCode()).as(run.err()).isZero());
+        assertThat(ids()).hasSize(2).contains("cam");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flat", "busy"})
+    void labelsArePublishedWhereAFolderCannotBeRenamed(String fault) throws Exception {
+        Path library = folder.resolve("faulty_mount.so");
+        Path source = Golden.shared().resolve("tools/faulty_mount.c");
+        assumeThat(new File("/usr/bin/cc")).exists();
+        assertThat(new ProcessBuilder("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl")
+                        .inheritIO()
+                        .start()
+                        .waitFor())
+                .isZero();
+        clip("videos/a", 0);
+        Path gone = clip("videos/b", 1);
+        labelled("videos");
+        Files.delete(gone);
+        List<String> again = List.of(
+                "label",
+                path("videos"),
+                "--out",
+                path("out"),
+                "--end",
+                "40f",
+                "--set",
+                "storage.scratch=" + path("scratch"));
+
+        try (ProgramProcess job = ProgramProcess.start(
+                folder, "job", Map.of("LD_PRELOAD", library.toString(), "FAULT", fault, "MOUNT", path("out")), again)) {
+            assertThat(job.waitFor(120)).as(job.err()).isZero();
+        }
+
+        assertThat(ids()).containsExactly("a");
+        assertThat(folder.resolve("out/masks").toFile().list()).containsExactly("a");
+        assertThat(folder.resolve("out/masks/a").toFile().list()).hasSize(40);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "d3953f2, clip.mp4, --quiet",
+        "efefd03e, cells.tif, --count=2",
+        "a24d72ef, clip.mp4, --quiet",
+        "ae235be9, clip.mp4, --quiet",
+        "594c7f29, tuesday, --set=matching.minTrackFrames=6"
+    })
+    void anUnchangedVideoOfAReleaseKeepsItsLabels(String release, String input, String option) throws Exception {
+        unpackRelease(release);
+        Files.move(folder.resolve("labels"), folder.resolve("out"));
+        List<String> earlier = ids();
+        List<List<Object>> before = earlier.stream().map(this::tracks).toList();
+
+        labelled(input, "--append", option);
+
+        assertThat(out.toString()).contains("added 0 videos, replaced 0");
+        assertThat(ids()).isEqualTo(earlier);
+        assertThat(earlier.stream().map(this::tracks).toList()).isEqualTo(before);
+    }
+
+    @Test
+    void aWarningNamesAVideoOfAnEarlierReleaseThatOtherSettingsReplace() throws Exception {
+        unpackRelease("efefd03e");
+        Files.move(folder.resolve("labels"), folder.resolve("out"));
+
+        labelled("cells.tif", "--append");
+
+        JsonNode warning = json("out/run.json").at("/warningDetails/0");
+        assertThat(warning.get("kind").asText()).isEqualTo("replaced");
+        assertThat(warning.get("videos").toString()).isEqualTo("[\"cells\"]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"31aa8f7f", "feac3180", "a24d72ef", "594c7f29"})
     void theOutputOfAReleaseCanBeAddedTo(String release) throws Exception {
         unpackRelease(release);
         Files.move(folder.resolve("labels"), folder.resolve("out"));

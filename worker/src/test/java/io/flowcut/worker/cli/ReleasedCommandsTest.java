@@ -49,7 +49,16 @@ class ReleasedCommandsTest extends CommandTest {
             "1..5", "1");
 
     static Stream<String> releases() {
-        return Stream.of("d3953f2", "a956d5a", "913ce73d", "31aa8f7f", "efefd03e", "feac3180", "a24d72ef", "ae235be9");
+        return Stream.of(
+                "d3953f2",
+                "a956d5a",
+                "913ce73d",
+                "31aa8f7f",
+                "efefd03e",
+                "feac3180",
+                "a24d72ef",
+                "ae235be9",
+                "594c7f29");
     }
 
     private Path released(String release) throws IOException {

@@ -3,6 +3,8 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
@@ -109,7 +111,15 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d3953f2, 0", "913ce73d, 0.1", "31aa8f7f, 0.1", "efefd03e, 0.1", "a24d72ef, 0.1", "ae235be9, 0.1"})
+    @CsvSource({
+        "d3953f2, 0",
+        "913ce73d, 0.1",
+        "31aa8f7f, 0.1",
+        "efefd03e, 0.1",
+        "a24d72ef, 0.1",
+        "ae235be9, 0.1",
+        "594c7f29, 0.1"
+    })
     void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
         unpackRelease(release);
         var before = trainingObjects("dataset");
@@ -515,6 +525,20 @@ class ReleasedOutputTest extends CommandTest {
                 .map(masks -> masks.findValues("counts").size())
                 .containsExactlyInAnyOrder(12, 30, 30);
         assertThat(checked(json("labels/annotations.json"))).isNotEmpty().isEqualTo(corrected);
+    }
+
+    @Test
+    void aCollectionWithAnExpiredVideoKeepsItsApprovedTracksWhenTheOtherVideoIsRemoved() throws IOException {
+        unpackRelease("594c7f29");
+        assertThat(exportedMasks("labels")).hasSize(6);
+
+        succeed("remove", "tuesday_cam", "--from", path("labels"));
+
+        assertThat(exportedMasks("labels"))
+                .map(masks -> masks.findValues("counts").size())
+                .containsExactly(30, 30, 30);
+        LabelledDataset labels = DatasetFinder.open(folder.resolve("labels"));
+        assertThat(labels.checked(labels.videos().get(0))).hasSize(3);
     }
 
     private String[] briefTraining() {

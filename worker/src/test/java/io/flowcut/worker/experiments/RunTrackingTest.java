@@ -55,6 +55,7 @@ public class RunTrackingTest {
             List.of(new RunSummary.Step("flow", 40, 0, 3.5)),
             new GpuUse(3.5, 40, 8),
             List.of(),
+            null,
             DoubtRanking.NONE,
             List.of(),
             0,

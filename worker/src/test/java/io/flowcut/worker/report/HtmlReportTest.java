@@ -154,6 +154,7 @@ class HtmlReportTest {
                 List.of(new RunSummary.Step("flow", 40, 0, 3.5), new RunSummary.Step("crf", 30, 10, 7.5)),
                 GpuUse.NONE,
                 List.of("one oddity"),
+                null,
                 DoubtRanking.NONE,
                 List.of(new FailedVideo("bad", "BadInput", "bad.mp4: has no frames")),
                 0,
@@ -172,7 +173,7 @@ class HtmlReportTest {
     void everyFrameAndMaskIsOnThePage() throws Exception {
         List<VideoResult> videos = List.of(video("walk", 40));
         Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
-                .write(out, summary("test", videos), videos, store);
+                .write(out, Optional.empty(), summary("test", videos), videos, store);
 
         JsonNode video = data(page).at("/videos/0");
         assertThat(video.get("frames")).hasSize(40);
@@ -213,7 +214,7 @@ class HtmlReportTest {
         List<VideoResult> videos =
                 List.of(video("walk", 8, List.of(track(1, IntStream.of(0, 1, 6)), track(2, IntStream.of(1)))));
         Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
-                .write(out, summary("test", videos), videos, store);
+                .write(out, Optional.empty(), summary("test", videos), videos, store);
         JsonNode overview = data(page).at("/videos/0/overview");
         assertThat(overview.at("/paths/0/pieces")).hasToString("[[100,300,120,300],[220,300]]");
         assertThat(overview.findValuesAsText("most")).containsExactly("1", "2", "0", "0", "0", "0", "1", "0");
@@ -235,7 +236,7 @@ class HtmlReportTest {
     void thePageNeedsNothingFromOutside() throws Exception {
         List<VideoResult> videos = List.of(video("walk", 3));
         Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
-                .write(out, summary("test", videos), videos, store);
+                .write(out, Optional.empty(), summary("test", videos), videos, store);
         String html = Files.readString(page);
         assertThat(html).doesNotContain("@@").doesNotContain("http://").doesNotContain("https://");
         assertThat(html).doesNotContainPattern("<(link|script)[^>]+(src|href)=");
@@ -246,7 +247,7 @@ class HtmlReportTest {
         List<VideoResult> videos = List.of(video("walk", 2));
         String evil = "</script><img src=x onerror=alert(1)>";
         Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
-                .write(out, summary(evil, videos), videos, store);
+                .write(out, Optional.empty(), summary(evil, videos), videos, store);
         assertThat(Files.readString(page)).doesNotContain(evil);
         assertThat(data(page).at("/summary/name").asText()).isEqualTo(evil);
     }
@@ -255,7 +256,7 @@ class HtmlReportTest {
     void aLongVideoIsSampledEvenly() throws Exception {
         List<VideoResult> videos = List.of(video("long", 1000));
         Path page = new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
-                .write(out, summary("test", videos), videos, store);
+                .write(out, Optional.empty(), summary("test", videos), videos, store);
         JsonNode frames = data(page).at("/videos/0/frames");
         assertThat(frames).hasSize(HtmlReport.MAX_IMAGES_A_VIDEO);
         assertThat(frames.get(120).get("index").asInt()).isEqualTo(500);
@@ -282,7 +283,7 @@ class HtmlReportTest {
                 .toList();
 
         JsonNode data = data(new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
-                .write(out, summary("test", videos), videos, store));
+                .write(out, Optional.empty(), summary("test", videos), videos, store));
 
         assertThat(data.get("videos")).hasSize(2);
         assertThat(data.at("/summary/videos")).hasSize(3);

@@ -17,8 +17,8 @@ import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.review.Labels.Mask;
-import io.flowcut.worker.run.CorrectedOutput;
 import io.flowcut.worker.run.HubModelsTest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.VideoResult;
@@ -399,9 +399,8 @@ class CombinedFeaturesTest {
     private void assertWhatWasFoundStays() {
         FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
         int red = 0;
-        try (Storage storage = CorrectedOutput.storage(config, out())) {
-            ArtifactRef found =
-                    new CorrectedOutput(config, out(), storage).start().found();
+        try (Storage storage = Output.openStorage(config, out())) {
+            ArtifactRef found = new Output(config, out(), storage).snapshot().found();
             for (VideoResult video : new Outcomes(storage.artifacts()).labelled(found)) {
                 String id = video.info().source().videoId();
                 for (Track track : VideoTracks.read(storage.artifacts(), video).tracks()) {

@@ -4,23 +4,34 @@ import static io.flowcut.worker.review.Reviewed.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.label.JobAssembly;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.segment.sam.Click;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -82,7 +93,7 @@ class ReviewBenchmark {
     private Path output(List<Path> videos, Function<VideoInfo, List<Track>> tracks) {
         Path out = Reviewed.generate(folder.resolve("labels"), "96x64");
         FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
-        try (Storage storage = CorrectedOutput.storage(config, out.toString())) {
+        try (Storage storage = Output.openStorage(config, out.toString())) {
             ArtifactStore store = storage.artifacts();
             ArtifactRef none = store.put("application/json", new byte[] {'[', ']'});
             List<VideoOutcome> outcomes = new ArrayList<>();
@@ -97,13 +108,24 @@ class ReviewBenchmark {
                         Optional.empty());
                 outcomes.add(new VideoOutcome(outcomes.size(), Optional.of(result), Optional.empty()));
             }
-            CorrectedOutput output = new CorrectedOutput(config, out.toString(), storage);
             ArtifactRef found = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
-            try (CorrectedOutput.Writer writer = output.lock()) {
-                CorrectedOutput.Start start =
-                        new CorrectedOutput.Start(output.start().summary(), found, List.of());
-                writer.publish(start, output.corrections(start), video -> true);
-            }
+            String staging = StagingFolder.in(Location.of(out), false).uri();
+            DatasetResult result = new JobAssembly(
+                            store,
+                            FrameNames.stored(store),
+                            storage.files(),
+                            new AssembleRequest("review", found, config.pipeline(), staging),
+                            done -> {})
+                    .stageOn(new OutputSnapshot(storage.files(), store, Location.of(out)))
+                    .result();
+            DatasetRequest request = new DatasetRequest(
+                    "review", found, outcomes.size(), config.pipeline(), staging, false, Optional.empty(), false);
+            RequestedLabels.publish(
+                    new StagedLabels(
+                            new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result),
+                    storage,
+                    config,
+                    done -> {});
         }
         return out;
     }

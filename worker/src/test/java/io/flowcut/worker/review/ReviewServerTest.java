@@ -10,10 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.output.Outcomes;
@@ -21,12 +22,16 @@ import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.CorrectedOutput;
+import io.flowcut.worker.output.FolderLock;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.OutputWriter;
+import io.flowcut.worker.output.Revision;
 import io.flowcut.worker.run.Outputs;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -35,9 +40,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +87,7 @@ class ReviewServerTest {
         assertThat(Files.readAllBytes(out.resolve("masks/" + SECOND + "/00000.png")))
                 .isNotEqualTo(mask);
         assertThat(out.resolve("segments.json")).content().contains("\"car\"");
-        assertThat(out.resolve(OutputNames.IMPORT)).doesNotExist();
+        assertThat(out.resolve(OutputNames.PUBLISHING)).doesNotExist();
 
         // CVAT goes on from there.
         String zip = folder.resolve("tracks.zip").toString();
@@ -111,16 +118,28 @@ class ReviewServerTest {
         try (Reviewed review = new Reviewed(out.toString())) {
             review.edit(new Edit.Accept(), FIRST, 1);
         }
-        try (Storage storage = CorrectedOutput.storage(config, out.toString())) {
-            CorrectedOutput output = new CorrectedOutput(config, out.toString(), storage);
-            CorrectedOutput.Start start = output.start();
-            CheckedTracks readBefore = output.corrections(start);
-            try (Reviewed review = new Reviewed(out.toString())) {
-                review.edit(new Edit.Name("pilot"), FIRST, 2);
-            }
-            try (CorrectedOutput.Writer writer = output.lock()) {
-                writer.publish(start, readBefore, video -> true);
-            }
+        Path file = out.resolve(OutputNames.CHECKED).resolve(FIRST + ".json");
+        byte[] before = Files.readAllBytes(file);
+        try (Reviewed review = new Reviewed(out.toString())) {
+            review.edit(new Edit.Name("pilot"), FIRST, 2);
+        }
+        byte[] named = Files.readAllBytes(file);
+        Files.write(file, before);
+        // The name is saved after the commit has listed the corrections, and before it applies them.
+        AtomicInteger opened = new AtomicInteger();
+        FileSystem saving = (FileSystem) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {FileSystem.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("open")
+                            && arguments[0].equals(Location.of(file))
+                            && opened.incrementAndGet() == 2) {
+                        Files.write(file, named);
+                    }
+                    return method.invoke(DiskFiles.FAST, arguments);
+                });
+        try (Storage storage = new Storage(
+                        Output.store(config.storage(), out.toString()), StorageListener.NONE, files -> saving);
+                OutputWriter writer = new Output(config, out.toString(), storage).write(Duration.ZERO)) {
+            new Revision(writer).commit();
         }
 
         assertThat(Labels.read(out.resolve("annotations.json")))
@@ -178,7 +197,7 @@ class ReviewServerTest {
                 .hasLineCount(2)
                 .containsOnlyOnce("\"complete\":[{\"first\":2,\"end\":5}]");
         FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
-        try (Storage storage = CorrectedOutput.storage(config, out.toString());
+        try (Storage storage = Output.openStorage(config, out.toString());
                 ModelRuntime runtime =
                         new ModelRuntime(config.models().open(), config.models().device(), 1);
                 DatasetClips clips = DatasetClips.open(
@@ -259,8 +278,8 @@ class ReviewServerTest {
         try (Reviewed second = serve()) {
             Edit.Target stale = second.target(FIRST, 1);
             FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
-            try (Storage storage = CorrectedOutput.storage(config, out.toString());
-                    CorrectedOutput.Writer run = new CorrectedOutput(config, out.toString(), storage).lock()) {
+            try (Storage storage = Output.openStorage(config, out.toString());
+                    FolderLock run = new Output(config, out.toString(), storage).lock()) {
                 assertThat(second.send(new Edit.Delete(), stale).body()).contains("another run is at work");
             }
             try (Reviewed first = serve()) {
@@ -402,7 +421,7 @@ class ReviewServerTest {
         try (Reviewed review = serve()) {
             review.edit(new Edit.Name("zebra"), SECOND, 2);
         }
-        try (Storage storage = CorrectedOutput.storage(config, out.toString())) {
+        try (Storage storage = Output.openStorage(config, out.toString())) {
             // Assembling the second video would need its segments.
             RunManifest run = RunManifest.read("", Files.readAllBytes(out.resolve(OutputNames.RUN)))
                     .orElseThrow();
@@ -424,9 +443,8 @@ class ReviewServerTest {
             String report = Files.readString(out.resolve(OutputNames.REPORT));
 
             Files.delete(out.resolve(OutputNames.REPORT));
-            CorrectedOutput output = new CorrectedOutput(config, out.toString(), storage);
-            try (CorrectedOutput.Writer writer = output.lock()) {
-                writer.publish(output.start(), output.corrections(output.start()), video -> true);
+            try (OutputWriter writer = new Output(config, out.toString(), storage).write(Duration.ZERO)) {
+                new Revision(writer).commit();
             }
             assertThat(out.resolve(OutputNames.SUMMARY))
                     .as("with the digests of both files")

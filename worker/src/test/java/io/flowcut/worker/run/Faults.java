@@ -16,12 +16,28 @@ final class Faults {
         /** The call has no effect; those after it work. */
         REFUSED,
         /** The call has its effect, and neither its answer nor any later call gets through, as when the process is killed. */
-        KILLED
+        KILLED,
+        /** Another process comes before the call. */
+        INTERRUPTED
     }
 
     private int calls;
     private int failing = Integer.MAX_VALUE;
     private Kind kind = Kind.REFUSED;
+    private boolean onlyWrites;
+    private Runnable beforeTheCall = () -> {};
+
+    /** From now on only the calls that change something are counted. */
+    Faults countingWrites() {
+        onlyWrites = true;
+        return this;
+    }
+
+    /** Lets something else happen just before the n-th call, which then succeeds. */
+    synchronized void interruptCall(int n, Runnable other) {
+        failCall(n, Kind.INTERRUPTED);
+        beforeTheCall = other;
+    }
 
     synchronized void failCall(int n, Kind how) {
         calls = 0;
@@ -37,7 +53,18 @@ final class Faults {
     }
 
     private synchronized int next() {
-        return Integer.compare(++calls, failing);
+        int order = Integer.compare(++calls, failing);
+        if (kind == Kind.INTERRUPTED && order == 0) {
+            beforeTheCall.run();
+        }
+        return kind == Kind.INTERRUPTED ? -1 : order;
+    }
+
+    private synchronized int next(String method) {
+        if (onlyWrites && !method.matches("commit|move|replaceFolder|delete|deleteAll|writeIfUnchanged")) {
+            return kind == Kind.KILLED && calls >= failing ? 1 : -1;
+        }
+        return next();
     }
 
     /** Files whose calls count, the commits of their drafts too. */
@@ -48,10 +75,11 @@ final class Faults {
     private <T> T around(Class<T> type, T real) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    if (method.isDefault() && !method.getName().equals("tidy")) {
+                    if (method.isDefault() && !method.getName().matches("tidy|statFile|writeIfUnchanged")) {
                         return InvocationHandler.invokeDefault(proxy, method, arguments);
                     }
-                    int call = type == FileSystem.class || method.getName().equals("commit") ? next() : -1;
+                    int call =
+                            type == FileSystem.class || method.getName().equals("commit") ? next(method.getName()) : -1;
                     if (kind == Kind.REFUSED ? call == 0 : call > 0) {
                         throw FlowCutException.storage(method.getName(), "injected", null);
                     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.objects.Rle;
@@ -16,6 +17,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -30,6 +32,8 @@ import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -38,7 +42,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -114,9 +117,8 @@ class LargeResultTest {
         FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of("dataset.layout=" + LAYOUT));
         Path out = folder.resolve("out");
         LabelJob job = new LabelJob(List.of(clips.toString()), "large");
-        try (Storage storage = new LocalStorage(new FileArtifactStore(folder.resolve("store")));
-                RunFolder run = RunFolder.open(out.toString(), config.storage());
-                RunFolder.Staging staging = run.stage(storage)) {
+        try (Storage storage = new LocalStorage(new FileArtifactStore(folder.resolve("store")))) {
+            Location staging = StagingFolder.in(Location.of(out), false);
             Preparation preparation = new Preparation(storage, FlowCutConfig.DEFAULT, false, done -> {}, note -> {});
             DatasetRequest request = measure(
                     "listing",
@@ -124,12 +126,11 @@ class LargeResultTest {
             measure("the state of the inputs", () -> InputState.of(request, storage));
             ArtifactRef outcomes = measure("recording the outcomes", () -> outcomes(storage, request));
             DatasetResult result = measure("assembly", () -> assemble(storage, request, outcomes));
-            measure("publishing and the report", () -> {
-                staging.publish(result);
-                return new SummaryWriter(staging, request, config).write(result, Instant.now(), Instant.now());
-            });
+            StagedLabels labels = new StagedLabels(
+                    new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result);
+            measure("publishing and the report", () -> RequestedLabels.publish(labels, storage, config, done -> {}));
             assertThat(result.masks()).isEqualTo(2L * VIDEOS);
-            assertThat(measure("reading run.json", () -> LabelRun.find(storage.files(), run.root())))
+            assertThat(measure("reading run.json", () -> LabelRun.find(storage.files(), Location.of(out))))
                     .hasValueSatisfying(read -> assertThat(read.videos()).hasSize(VIDEOS));
         }
 

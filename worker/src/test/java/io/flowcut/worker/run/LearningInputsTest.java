@@ -12,6 +12,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.video.VideoSource;
@@ -55,7 +56,7 @@ class LearningInputsTest {
         Path file = Files.writeString(folder.resolve(VIDEO + ".xml"), """
             <annotations><meta><task><name>%s</name><size>%d</size></task></meta>
             <track label="%s"><box frame="0" xtl="1" ytl="1" xbr="9" ybr="9"/></track></annotations>""".formatted(VIDEO, frames, name));
-        try (Storage storage = CorrectedOutput.storage(config(), output.toString())) {
+        try (Storage storage = Output.openStorage(config(), output.toString())) {
             new ImportRun(config(), output.toString())
                     .run(new CvatImport(file).with(CvatImport.Option.CLASSES, true), Optional.empty(), storage);
         }
@@ -71,7 +72,7 @@ class LearningInputsTest {
 
     private Opened open(List<Path> inputs, Path out, Path from) {
         FlowCutConfig settings = config("prompts.path=" + from, "prompts.learn=true");
-        try (Storage storage = new Storage(Job.store(settings.storage(), out.toString()))) {
+        try (Storage storage = new Storage(Output.store(settings.storage(), out.toString()))) {
             LabelRequest asked =
                     new LabelRequest(inputs.stream().map(Path::toString).toList(), out.toString());
             Preparation preparation = new Preparation(storage, FlowCutConfig.DEFAULT, false, done -> {}, notes::add);

@@ -12,6 +12,8 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.worker.output.Claim;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -95,7 +97,7 @@ class OutputOwnershipTest {
     @Test
     void aKilledProcessLosesItsFolderAtOnceOnThisMachineAndAfterItsLeaseElsewhere() throws IOException {
         leave("", "", new Claim.Holder(Claim.Holder.THIS.host(), Integer.MAX_VALUE, 0, Claim.Holder.THIS.machine()));
-        age(leave("", "", new Claim.Holder("elsewhere", 1, 0, "")), OutputOwnership.PROCESS_LEASE);
+        age(leave("", "", new Claim.Holder("elsewhere", 1, 0, "")), Claim.PROCESS_LEASE);
         take("", "next", JobKind.LABELLING).close();
         assertThat(ended).hasSize(2).containsOnly("earlier: its process was killed");
     }

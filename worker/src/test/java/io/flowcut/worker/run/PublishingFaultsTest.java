@@ -20,12 +20,14 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.run.ModelPublisher;
@@ -33,6 +35,8 @@ import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
+import io.flowcut.worker.output.FolderInUse;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
@@ -58,7 +62,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -150,7 +153,7 @@ class PublishingFaultsTest {
         storage = open(new Storage(options(""), StorageListener.NONE, faults::around));
         direct = DiskFiles.FAST;
         out = Location.of(folder.resolve("out"));
-        failEveryCall(job, Faults.Kind.values());
+        failEveryCall(job, Faults.Kind.REFUSED, Faults.Kind.KILLED);
     }
 
     /** A local run and an import move their files in S3 as the workflow does, and each of their own calls fails on a disk above. */
@@ -216,7 +219,7 @@ class PublishingFaultsTest {
             faults.failCall(n, Faults.Kind.KILLED);
             Assertions.catchThrowable(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}));
             killed = faults.end();
-            Publication.finish(out, storage, CONFIG, done -> {});
+            new Output(CONFIG, out.toString(), storage).settle(done -> {});
             assertThat(published(files())).as("killed at call %d", n).isIn(published(before), appended);
             left.add(published(files()));
         }
@@ -236,9 +239,10 @@ class PublishingFaultsTest {
     }
 
     @Test
-    void aJobThatAppendsBeginsAgainIfTheLabelsChangeBeforeItPublishes() {
+    void aJobThatAnOlderWorkerHasAssembledBeginsAgainIfTheLabelsChangeBeforeItPublishes() {
         startOnADiskWithoutFaults();
         StagedLabels labels = stagedForAppending("packed");
+        direct.delete(Location.of(labels.opened().request().output()).resolve("assembly.json"));
         Location summary = out.resolve(OutputNames.SUMMARY);
         String digest = LabelRun.find(direct, out).orElseThrow().digests().dataset();
         String edited =
@@ -374,13 +378,20 @@ class PublishingFaultsTest {
     }
 
     private void label(List<VideoResult> videos, Location output) {
-        try (RunFolder run = RunFolder.open(output.toString(), CONFIG.storage());
-                RunFolder.Staging staging = run.stage(storage)) {
-            DatasetResult result = stage(videos, staging.uri());
-            staging.keep(Location.of(staging.uri()).name());
-            staging.publish(result);
-            new SummaryWriter(staging, "clips", labelling).write(result, Instant.now(), Instant.now());
-        }
+        new Output(CONFIG, output.toString(), storage).clearJobs();
+        String staging = StagingFolder.in(output, false).uri();
+        DatasetResult result = stage(videos, staging);
+        DatasetRequest request = new DatasetRequest(
+                "clips",
+                result.outcomes(),
+                videos.size(),
+                labelling.pipeline(),
+                staging,
+                false,
+                Optional.empty(),
+                false);
+        OpenedLabels opened = new OpenedLabels(request, output.uri(), "job", System.currentTimeMillis());
+        RequestedLabels.publish(new StagedLabels(opened, result), storage, CONFIG, done -> {});
     }
 
     private Runnable label() {
@@ -486,7 +497,8 @@ class PublishingFaultsTest {
         List<String> reported = new CopyOnWriteArrayList<>();
         StepProgress givenUp = new WorkProgress("done", 0, work -> {
             reported.add(work.what());
-            assertThatThrownBy(() -> RequestedLabels.discard(labels.opened(), storage, CONFIG))
+            assertThatThrownBy(() -> new Output(CONFIG, out.toString(), storage)
+                            .discard(Location.of(labels.opened().request().output())))
                     .isInstanceOf(FolderInUse.class);
             throw StepStoppedException.interrupted();
         });
@@ -530,7 +542,7 @@ class PublishingFaultsTest {
         // user's own.
         List<VideoResult> earlier = videos(3, 3);
         label(earlier, out);
-        new StoredLabels(storage).videos(out).write(direct, out);
+        OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), out).write(direct, out);
         direct.write(out.resolve("masks/mine/0.png"), file -> file.write(1));
         List<VideoResult> videos = videos(2, 2);
         dataset.exportMasks(new ExportRequest(videos.get(0), CONFIG.pipeline(), out.uri()));
@@ -553,6 +565,6 @@ class PublishingFaultsTest {
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
         assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");
-        assertThat(files()).doesNotContainKey(OutputNames.SUMMARY);
+        assertThat(files()).doesNotContainKey(OutputNames.SUMMARY).containsKey("masks/seed5-00001/00001.png");
     }
 }

@@ -14,6 +14,7 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.experiments.RunTrackingTest;
+import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.tracking.TrackedJob;

@@ -166,7 +166,8 @@ final class QuickVideos {
                                 request,
                                 new OutputFolder(files, request.output()),
                                 new CheckedTracks(files, request.output(), store, request.outcomes()),
-                                progress));
+                                progress)
+                        .result());
             }
         };
     }

@@ -39,7 +39,7 @@ public final class ProgramProcess implements AutoCloseable {
 
     /** The releases that {@code .ci/run} builds, each with the variable that names its launcher. */
     public enum Release {
-        /** ae235be9. */
+        /** 594c7f29. */
         LAST("FLOWCUT_RELEASE"),
         /** a24d72ef, the last one whose PlanVersion is not today's. */
         EARLIER_PLAN("FLOWCUT_EARLIER_PLAN_RELEASE"),

@@ -1,7 +1,6 @@
 package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,7 +11,6 @@ import io.flowcut.worker.run.Outputs;
 import io.flowcut.worker.service.ProgramProcess.Release;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
-import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.api.common.v1.Payloads;
@@ -158,31 +156,29 @@ class UpgradeTest {
     }
 
     @Test
-    void aWorkerOfTheLastReleaseLeavesAJobThatAppendsToANewerOne() throws Exception {
+    void workersOfTheLastReleaseAndOfTodayAddToOneCollectionInTurn() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
             ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
-            Path videos = Cluster.videos(folder, 2, 8);
+            Path videos = Cluster.videos(folder, 3, 8);
             assertThat(cluster.result(cluster.submit(videos.resolve("video-0"))).exitCode())
                     .isZero();
-            Map<String, String> before = Outputs.labelDigests(cluster.out());
-
-            WorkflowStub request = client.newUntypedWorkflowStub(
-                    "LabelVideos",
-                    WorkflowOptions.newBuilder().setTaskQueue(TaskQueues.CPU).build());
-            request.start(new LabelRequest(
-                            List.of(videos.resolve("video-1").toString()),
-                            cluster.out().toString())
-                    .appending());
-            assertThatThrownBy(() -> request.getResult(Object.class)).hasStackTraceContaining("append: unknown");
-            String job = cluster.submit(videos.resolve("video-1"), "--append");
-            awaitMessage(cluster, job, "waits for a newer worker");
-            assertThat(Outputs.labelDigests(cluster.out())).isEqualTo(before);
-
+            String begun = cluster.submit(videos.resolve("video-1"), "--append");
+            pauseInVideo(cluster, begun, 1);
             assertThat(released.terminate(60)).isZero();
-            cluster.workerInThisProcess();
-            Cluster.Run result = cluster.result(job);
+
+            ProgramProcess today = cluster.beginWorker();
+            cluster.jobs().resume(begun);
+            Cluster.Run result = cluster.result(begun);
             assertThat(result.exitCode()).as(result.err()).isZero();
-            assertThat(cluster.out().resolve("masks").toFile().list()).containsExactlyInAnyOrder("video-0", "video-1");
+            assertThat(cluster.run("remove", "video-0", "--from", cluster.out().toString())
+                            .exitCode())
+                    .isZero();
+            assertThat(today.terminate(60)).isZero();
+
+            cluster.beginReleasedWorker(Release.LAST);
+            result = cluster.result(cluster.submit(videos.resolve("video-2"), "--append"));
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(cluster.out().resolve("masks").toFile().list()).containsExactlyInAnyOrder("video-1", "video-2");
         }
     }
 

@@ -174,13 +174,13 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
             try {
                 return child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
             } catch (ChildWorkflowFailure e) {
-                String cause = FailureCause.of(e).message();
-                if (!cause.startsWith("settings: unknown key")
+                FailureCause cause = FailureCause.of(e);
+                if (!NewerWorker.lacksASetting(cause)
                         || pause.compareTo(LONGEST_PAUSE) > 0
                         || Workflow.getVersion("assembles again", Workflow.DEFAULT_VERSION, 1) != 1) {
                     throw e;
                 }
-                LOG.warn("the assembly {}: {}", NewerWorker.WAITS, cause);
+                LOG.warn("the assembly {}: {}", NewerWorker.WAITS, cause.message());
                 Timers.sleep(pause, "Wait for a newer worker");
                 pause = pause.plus(pause.dividedBy(4));
             }

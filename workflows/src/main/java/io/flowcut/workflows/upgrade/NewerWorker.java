@@ -64,6 +64,11 @@ public final class NewerWorker extends WorkerInterceptorBase {
                 : Optional.empty();
     }
 
+    /** Whether a worker has refused a request for a setting that it does not know. Released workers say that only in these words. */
+    public static boolean lacksASetting(FailureCause refusal) {
+        return refusal.message().startsWith("settings: unknown key");
+    }
+
     @Override
     public WorkflowInboundCallsInterceptor interceptWorkflow(WorkflowInboundCallsInterceptor next) {
         return new WorkflowInboundCallsInterceptorBase(next) {

@@ -3,7 +3,7 @@ package io.flowcut.workflows.upgrade;
 import io.flowcut.workflows.error.FailureCause;
 import io.temporal.failure.ApplicationFailure;
 
-/** The failure by which a worker hands back a step that is not for it. {@link NewerWorker} offers the step again, so it costs no attempt. */
+/** The failure by which a worker hands back a step that is not for it, or whose time has not come. {@link NewerWorker} offers the step again, so it costs no attempt. */
 public final class WrongWorker {
     private static final String TYPE = "WrongWorker";
 

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.upgrade.Added;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
  * @param fixedCamera the shots whose objects background subtraction has found, once the video is labelled
  * @param doubts why its labels may be wrong, the most severe first
  * @param keyFrames a view of fewer frames, between which so little changes that masks can be interpolated; empty where there is none
+ * @param warningKinds the kind of each warning that was recorded with one, by its text
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoInfo(
@@ -36,7 +40,8 @@ public record VideoInfo(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) double probeSeconds,
         @Added List<FrameRange> fixedCamera,
         @Added List<Doubt> doubts,
-        @Added Optional<Distinct> keyFrames) {
+        @Added Optional<Distinct> keyFrames,
+        @Added Map<String, String> warningKinds) {
     public VideoInfo {
         warnings = List.copyOf(warnings);
         fixedCamera = fixedCamera == null ? List.of() : List.copyOf(fixedCamera);
@@ -45,6 +50,7 @@ public record VideoInfo(
         distinct = distinct == null ? Optional.empty() : distinct;
         detected = detected == null ? Optional.empty() : detected;
         keyFrames = keyFrames == null ? Optional.empty() : keyFrames;
+        warningKinds = warningKinds == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(warningKinds));
     }
 
     /** A video without key frames. */
@@ -74,7 +80,8 @@ public record VideoInfo(
                 probeSeconds,
                 fixedCamera,
                 doubts,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     /** A video without doubts. */
@@ -146,7 +153,8 @@ public record VideoInfo(
                 0,
                 fixedCamera,
                 doubts,
-                keyFrames);
+                keyFrames,
+                warningKinds);
     }
 
     public VideoInfo probedIn(double seconds) {
@@ -163,11 +171,17 @@ public record VideoInfo(
                 seconds,
                 fixedCamera,
                 doubts,
-                keyFrames);
+                keyFrames,
+                warningKinds);
     }
 
-    public VideoInfo withWarning(String warning) {
-        List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+    /** @param kind as in {@link Warning} */
+    public VideoInfo withWarning(String kind, String text) {
+        List<String> all = Stream.concat(warnings.stream(), Stream.of(text)).toList();
+        Map<String, String> kinds = new TreeMap<>(warningKinds);
+        if (!kind.equals(Warning.OTHER)) {
+            kinds.put(text, kind);
+        }
         return new VideoInfo(
                 source,
                 digest,
@@ -181,7 +195,21 @@ public record VideoInfo(
                 probeSeconds,
                 fixedCamera,
                 doubts,
-                keyFrames);
+                keyFrames,
+                kinds);
+    }
+
+    /** Its warnings as those of an output. */
+    public List<Warning> warningsAsData() {
+        return warnings.stream()
+                .map(text -> Warning.ofVideo(
+                        warningKinds.getOrDefault(text, WarningTexts.kindForAVideo(text)), source.videoId(), text))
+                .toList();
+    }
+
+    /** @param kind as in {@link Warning} */
+    public boolean warnsOf(String kind) {
+        return warningsAsData().stream().anyMatch(warning -> warning.is(kind));
     }
 
     public VideoInfo withFixedCamera(List<FrameRange> shots) {
@@ -198,7 +226,8 @@ public record VideoInfo(
                 probeSeconds,
                 shots,
                 doubts,
-                keyFrames);
+                keyFrames,
+                warningKinds);
     }
 
     public VideoInfo withDoubts(List<Doubt> others) {
@@ -215,7 +244,8 @@ public record VideoInfo(
                 probeSeconds,
                 fixedCamera,
                 others,
-                keyFrames);
+                keyFrames,
+                warningKinds);
     }
 
     public VideoInfo withViews(Optional<Distinct> view, Optional<Distinct> ofKeyFrames) {
@@ -232,7 +262,8 @@ public record VideoInfo(
                 probeSeconds,
                 fixedCamera,
                 doubts,
-                ofKeyFrames);
+                ofKeyFrames,
+                warningKinds);
     }
 
     /** The video with the view in which these settings look for objects: its key frames, where it has some and they are enough. */

@@ -48,6 +48,7 @@ class ReplayTest {
         assertReplays("feac3180/" + name, workflowId);
         assertReplays("a24d72ef/" + name, workflowId);
         assertReplays("ae235be9/" + name, workflowId);
+        assertReplays("594c7f29/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -63,6 +64,7 @@ class ReplayTest {
         assertReplays("feac3180/" + name, workflowId);
         assertReplays("a24d72ef/" + name, workflowId);
         assertReplays("ae235be9/" + name, workflowId);
+        assertReplays("594c7f29/" + name, workflowId);
     }
 
     @ParameterizedTest
@@ -92,6 +94,7 @@ class ReplayTest {
     void theHistoryOfTrackingReplays() throws IOException {
         assertReplays("track-job", "tracking");
         assertReplays("ae235be9/track-job", "tracking");
+        assertReplays("594c7f29/track-job", "tracking");
     }
 
     private static void assertReplays(String name, String workflowId) throws IOException {

@@ -58,6 +58,8 @@ public class PayloadTypesTest {
             "DatasetRequest.newerVideos",
             // Only the steps of a video read it, and these run on workers of one version.
             "VideoInfo.keyFrames",
+            // Without it, the kind of a warning is told by its text.
+            "VideoInfo.warningKinds",
             // Only set on the embedded service, which has no other worker.
             "RequestActivities$OpenedLabels.untracked",
             // Without it, the next labelling of the other kind is asked for --replace, as in that release.

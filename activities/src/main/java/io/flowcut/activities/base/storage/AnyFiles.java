@@ -53,6 +53,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
+    public Optional<Entry> statFile(Location file) {
+        return of(file).statFile(file);
+    }
+
+    @Override
     public boolean isFile(Location place) {
         return of(place).isFile(place);
     }
@@ -80,6 +85,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     @Override
     public Draft create(Location file) {
         return of(file).create(file);
+    }
+
+    @Override
+    public boolean writeIfUnchanged(Location file, Optional<Entry> seen, byte[] content) {
+        return of(file).writeIfUnchanged(file, seen, content);
     }
 
     @Override

@@ -22,16 +22,23 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.commons.lang3.function.FailableFunction;
 import org.apache.commons.lang3.function.FailableRunnable;
 import org.apache.commons.lang3.function.FailableSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Files on local and mounted disks. A file is written beside its place, under a name that is shown to nobody, and renamed. */
 public final class DiskFiles implements FileSystem {
@@ -40,6 +47,8 @@ public final class DiskFiles implements FileSystem {
 
     /** Its files outlive a power cut, which takes some milliseconds a file. */
     static final DiskFiles DURABLE = new DiskFiles(/* durable= */ true);
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskFiles.class);
 
     private static final String DRAFT = ".flowcut-";
     /** A draft is written to all the time; one untouched for so long belongs to a killed process. */
@@ -219,11 +228,52 @@ public final class DiskFiles implements FileSystem {
         // No folder can be renamed to one that holds something. After a kill the old one goes with what is around the
         // source.
         Location old = from.parent().resolve(DRAFT + UUID.randomUUID());
-        if (Files.exists(path(to))) {
-            move(to, old);
+        try {
+            if (Files.exists(path(to))) {
+                move(to, old);
+            }
+            move(from, to);
+        } catch (FlowCutException e) {
+            // A bucket that is mounted renames no folder, and SMB none in which another client has a file open.
+            LOG.debug("the folder is replaced file by file: {}", e.getMessage());
+            replaceFileByFile(from, to, moves);
         }
-        move(from, to);
         deleteAll(old);
+    }
+
+    /** The files keep their times, as they do in a folder that is renamed. */
+    private void replaceFileByFile(Location from, Location to, Moves moves) {
+        if (!isFolder(from)) {
+            // The rename has had its effect, although it has failed.
+            return;
+        }
+        Set<String> names = new HashSet<>();
+        walk(from, file -> {
+            names.add(file.location().in(from));
+            Location target = to.resolve(file.location().in(from));
+            copy(file.location(), target);
+            at(target, () -> Files.setLastModifiedTime(path(target), FileTime.from(file.modified())));
+            moves.moved();
+        });
+        deleteAllBut(names, to, to);
+    }
+
+    /** @param names the paths of the files that stay, below {@code root} */
+    private void deleteAllBut(Set<String> names, Location root, Location folder) {
+        List<Entry> entries = new ArrayList<>();
+        list(folder, entries::add);
+        for (Entry entry : entries) {
+            if (entry.folder() && !Files.isSymbolicLink(path(entry.location()))) {
+                deleteAllBut(names, root, entry.location());
+            } else if (!names.contains(entry.location().in(root))) {
+                delete(entry.location());
+            }
+        }
+        entries.clear();
+        list(folder, entries::add);
+        if (entries.isEmpty()) {
+            deleteAll(folder);
+        }
     }
 
     @Override

@@ -50,6 +50,11 @@ public interface FileSystem {
         return stat(place).filter(entry -> !entry.folder()).isPresent();
     }
 
+    /** Looks at a file; empty when there is none. In S3 that saves the request for a folder of its name. */
+    default Optional<Entry> statFile(Location file) {
+        return stat(file).filter(entry -> !entry.folder());
+    }
+
     /** Shows what lies directly in a folder, in no order. */
     void list(Location folder, Consumer<Entry> found);
 
@@ -98,6 +103,21 @@ public interface FileSystem {
         } catch (IOException e) {
             throw DiskFiles.failure(file, e);
         }
+    }
+
+    /**
+     * Writes a small file unless it has changed since the caller has just looked at it. That is one step in an S3 service with conditional writes. On a
+     * disk, callers have to exclude each other by a lock, and an S3 service without conditional writes always writes.
+     *
+     * @param seen empty where there was no such file
+     * @return false where it has changed. A request that was repeated may have changed it itself
+     */
+    default boolean writeIfUnchanged(Location file, Optional<Entry> seen, byte[] content) {
+        boolean unchanged = statFile(file).equals(seen);
+        if (unchanged) {
+            write(file, out -> out.write(content));
+        }
+        return unchanged;
     }
 
     /** Copies a file, in place of one that may be there. */

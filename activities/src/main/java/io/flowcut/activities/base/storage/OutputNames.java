@@ -53,7 +53,7 @@ public final class OutputNames {
     public static final String ARTIFACTS = OWN + "/artifacts";
     /** What the tracking server has to be told. */
     public static final String TRACKING = OWN + "/tracking";
-    /** Held by the run that works in the folder. */
+    /** Held while a process of this machine changes the labels or the corrections. */
     public static final String LOCK = OWN + "/lock";
     /** Held while an evaluation adds its metrics to the outbox, since several may run side by side. */
     public static final String EVALUATION_LOCK = OWN + "/evaluation.lock";
@@ -63,9 +63,12 @@ public final class OutputNames {
     public static final String VIDEO_IDS = OWN + "/videos.jsonl";
     /** What was read of the prompts of the last job, for its run.json. */
     public static final String PROMPTS = OWN + "/prompts.json";
-    /** There while the labels lack corrections of an import or a review: what is needed to finish them after a failure. */
+    /** The arena file of the last job that had one, as it was given. */
+    public static final String GIVEN_ARENA = OWN + "/arena.yaml";
+
+    /** The journal of an import, a removal or a review in releases up to 0.7.0. */
     public static final String IMPORT = OWN + "/import.json";
-    /** There while a job puts its labels in their place: what is needed to finish that after a kill. */
+    /** The journal. It is there while a writer changes the labels, and has what is needed to finish that after a kill. */
     public static final String PUBLISHING = OWN + "/publishing.json";
 
     /** What was exported to the folder, a name a line. */

@@ -62,6 +62,11 @@ final class S3Files implements FileSystem {
     }
 
     @Override
+    public Optional<Entry> statFile(Location file) {
+        return object(file);
+    }
+
+    @Override
     public boolean isFile(Location place) {
         return isNamedLikeAFile(place) ? object(place).isPresent() : FileSystem.super.isFile(place);
     }
@@ -287,6 +292,23 @@ final class S3Files implements FileSystem {
     @Override
     public Draft create(Location file) {
         return new S3Upload(connection, file);
+    }
+
+    @Override
+    public boolean writeIfUnchanged(Location file, Optional<Entry> seen, byte[] content) {
+        try (S3Upload upload = new S3Upload(connection, file)) {
+            DiskFiles.at(file, () -> upload.stream().write(content));
+            S3Upload.Answer answer = upload.commitIf(seen.map(entry -> Objects.toString(entry.stamp(), "")));
+            // Some services refuse every ETag, even the one that they have just given.
+            boolean unsupported = answer == S3Upload.Answer.UNSUPPORTED
+                    || (answer == S3Upload.Answer.CHANGED
+                            && seen.isPresent()
+                            && object(file).equals(seen));
+            if (unsupported) {
+                upload.commit();
+            }
+            return unsupported || answer == S3Upload.Answer.WRITTEN;
+        }
     }
 
     @Override

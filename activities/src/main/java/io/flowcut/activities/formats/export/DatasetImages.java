@@ -88,9 +88,7 @@ public final class DatasetImages {
         Optional<LabelRun> run =
                 ours ? Optional.of(LabelRun.read(new LabelFiles(storage.files()), folder.uri())) : Optional.empty();
         sources = run.map(LabelRun::byId).orElse(Map.of());
-        severalRegions = run.map(one -> one.config().footage())
-                .filter(footage -> areSeveral(footage.region()))
-                .isPresent();
+        severalRegions = run.filter(one -> areSeveral(one.config().region())).isPresent();
     }
 
     /** What run.json says of a video. */

@@ -1,5 +1,6 @@
 package io.flowcut.activities.output.packed;
 
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -62,9 +63,12 @@ public record PackedFolder(FileSystem files, Location root) {
         return paths;
     }
 
-    /** @throws FlowCutException of type Storage when a part is missing that a manifest names */
-    public void requireParts(PackedManifest manifest) {
-        Set<String> there = parts();
+    /**
+     * @param staged the paths of the parts that are yet to be moved here
+     * @throws FlowCutException of type Storage when a part is missing that a manifest names
+     */
+    public void requireParts(PackedManifest manifest, Set<String> staged) {
+        Set<String> there = Sets.union(parts(), staged);
         for (PackedManifest.Part part : manifest.parts()) {
             if (!there.contains(part.path())) {
                 throw FlowCutException.storage(root.resolve(part.path()), "missing; label again", null);
@@ -79,12 +83,12 @@ public record PackedFolder(FileSystem files, Location root) {
      * @param moved run after each part, by any thread
      */
     public void publish(PackedFolder staged, PackedFolder described, Runnable moved) {
-        files.delete(root.resolve(OutputNames.SUMMARY));
+
         Parallel.forEach(root, staged.parts(), path -> {
             files.move(staged.root.resolve(path), root.resolve(path));
             moved.run();
         });
-        requireParts(described.manifest());
+
         files.copy(described.root.resolve(OutputNames.PACKED), root.resolve(OutputNames.PACKED));
         removeEarlierLabels();
         // It goes last, since it tells the next attempt that something is left to do.

@@ -23,6 +23,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
+import io.flowcut.workflows.video.Warning;
 import java.util.List;
 import java.util.Optional;
 
@@ -99,6 +100,7 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
             return described;
         }
         return described.withWarning(
+                Warning.OTHER,
                 "background subtraction finds no objects before a quiet background. If the camera moves or the video has cuts,"
                         + " leave out --count and fixed.camera; if the background moves, exclude it with --region or --ignore");
     }

@@ -41,6 +41,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
+import io.flowcut.workflows.video.Warning;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -171,6 +172,7 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
         return numbered.isEmpty()
                 ? video
                 : video.withWarning(
+                        Warning.OTHER,
                         "the same number in two labelled frames often belongs to objects that never meet, so the"
                                 + " numbers were taken to hold for one frame alone. If that is right, say so by --prompts-format no-identities; if not, correct the tracks in the review");
     }

@@ -194,7 +194,7 @@ public final class OutputOutbox implements AutoCloseable {
     }
 
     /** See {@link Tracking#restoreEnd}. */
-    public void restoreEnd(Tracking tracking, String runKey, Predicate<String> isProvisional) {
+    public void restoreEnd(Tracking tracking, String runKey, Predicate<Map<String, String>> isProvisional) {
         tracking.restoreEnd(outbox, runKey, isProvisional);
     }
 

@@ -12,10 +12,10 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
-import io.flowcut.activities.video.probe.FileProbe;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.Warning;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,7 +121,7 @@ final class VideoReaders implements AutoCloseable {
             } finally {
                 // What a decoder makes of damage depends on the frames that it read before, and so on the other
                 // threads.
-                boolean damaged = info.warnings().stream().anyMatch(warning -> warning.contains(FileProbe.DAMAGED));
+                boolean damaged = info.warnsOf(Warning.DAMAGED);
                 giveBack(new Idle(video.name(), frame, frames), !damaged);
             }
         });

@@ -75,10 +75,16 @@ final class FolderScan {
 
     /** @throws FlowCutException of type BadInput when there is no video in it */
     List<Candidate> scan() {
-        list(input).ifPresent(listed -> visit(input, listed));
+        List<Candidate> all = scanForAny();
         if (videos() == 0) {
             throw FlowCutException.badInput(input, "no video in this folder; looked for " + InputKind.LOOKED_FOR);
         }
+        return all;
+    }
+
+    /** The videos in it, which may be none. */
+    List<Candidate> scanForAny() {
+        list(input).ifPresent(listed -> visit(input, listed));
         return Stream.concat(found.stream(), later.stream()).toList();
     }
 

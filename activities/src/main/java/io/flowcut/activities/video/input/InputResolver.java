@@ -10,6 +10,7 @@ import io.flowcut.activities.image.Tiff;
 import io.flowcut.activities.image.TiffStack;
 import io.flowcut.activities.video.input.VideoIds.Candidate;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.PromptsConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
@@ -42,6 +43,10 @@ public final class InputResolver {
     private final Map<String, String> prompts = new HashMap<>();
 
     private final Map<String, String> faults = new LinkedHashMap<>();
+
+    /** The prompts that an earlier list has given videos of a collection, by their ids. */
+    private final Map<String, PromptsConfig.Labels> keptPrompts = new HashMap<>();
+
     private UnusedRows unused = UnusedRows.NONE;
     private boolean photographs;
 
@@ -78,17 +83,68 @@ public final class InputResolver {
         Optional<VideoSource.Choice> usual = Optional.of(choices.usual());
         ListedIds ids = new ListedIds();
         List<Candidate> found = find(inputs, choices, ids, known, progress);
+        if (known.collection().isPresent()) {
+            found = inCollection(found, known.collection().get());
+        }
+        List<String> assigned = new VideoIds(found, known).assign();
+        for (Candidate video : found) {
+            known.collection()
+                    .filter(videos -> videos.isSuccessor(video.uri())
+                            || !videos.idsAt(video.uri()).isEmpty())
+                    .ifPresent(any -> known.vacate(video.uri()));
+        }
         List<VideoSource> videos = new ArrayList<>();
-        for (String id : new VideoIds(found, known).assign()) {
+        for (String id : assigned) {
             Candidate video = found.get(videos.size());
             known.put(id, video.uri());
             video.prompts().ifPresent(path -> prompts.put(id, path));
             VideoSource source = new VideoSource(
-                    id, video.uri(), video.frameList(), video.choice().or(() -> usual), Optional.empty());
+                    id,
+                    video.uri(),
+                    video.frameList(),
+                    video.choice().or(() -> usual),
+                    Optional.ofNullable(keptPrompts.get(id)));
             videos.add(asItsKind(source));
         }
         unused = new UnusedRows(standIns(known), ids.duplicates());
         return videos;
+    }
+
+    /** A file that is given without a range or a region stands for the views of it that a list has added to the collection. */
+    private List<Candidate> inCollection(List<Candidate> found, KnownVideos.Published collection) {
+        collection.recognise(found.stream().map(Candidate::uri).distinct().toList());
+        Set<String> listed = new HashSet<>();
+        Set<String> chosenIds = new HashSet<>();
+        for (Candidate video : found) {
+            if (video.chosen() || video.choice().isPresent()) {
+                listed.add(video.uri());
+            }
+            if (video.chosen()) {
+                chosenIds.add(video.name());
+            }
+        }
+        List<Candidate> all = new ArrayList<>();
+        for (Candidate video : found) {
+            List<VideoSource> rows =
+                    footage.restricts() || listed.contains(video.uri()) ? List.of() : collection.rowsAt(video.uri());
+            if (rows.isEmpty()) {
+                all.add(video);
+            }
+            for (VideoSource row : rows) {
+                if (chosenIds.add(row.videoId())) {
+                    row.prompts().ifPresent(labels -> keptPrompts.put(row.videoId(), labels));
+                    all.add(new Candidate(
+                            row.videoId(),
+                            video.uri(),
+                            video.depth(),
+                            /* chosen= */ true,
+                            row.frameList(),
+                            row.choice(),
+                            Optional.empty()));
+                }
+            }
+        }
+        return all;
     }
 
     /** A list may name an image too, which only a trained model can label. */
@@ -150,8 +206,9 @@ public final class InputResolver {
                             shown, "no such file or folder; looked for " + InputKind.LOOKED_FOR));
             if (entry.folder()) {
                 FolderScan scan = new FolderScan(storage.files(), place, limit, progress);
-                List<Candidate> below =
-                        photographs ? withPhotographs(scan.scan(), place, known, progress) : scan.scan();
+                // The inbox of a collection may be empty for a night.
+                List<Candidate> scanned = known.collection().isPresent() ? scan.scanForAny() : scan.scan();
+                List<Candidate> below = photographs ? withPhotographs(scanned, place, known, progress) : scanned;
                 scan.warnOfUnused(below);
                 below.forEach(sink);
                 continue;

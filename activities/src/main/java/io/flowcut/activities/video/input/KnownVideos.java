@@ -8,14 +8,15 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 
 /**
  * The ids that an output folder has given to videos. They are remembered when a video leaves the inputs, so that it has its id again when it
@@ -26,7 +27,31 @@ public final class KnownVideos {
 
     private final Map<String, String> uris = new TreeMap<>();
     private final Map<String, String> ids = new HashMap<>();
-    private BiPredicate<String, String> mayTake = (id, uri) -> true;
+    private Optional<Published> collection = Optional.empty();
+
+    /** The videos of a collection, as the inputs of a job that appends meet them. An input is named by its URI. */
+    public interface Published {
+        /** Is told all inputs before it is asked about any. */
+        void recognise(Collection<String> inputs);
+
+        boolean has(String id);
+
+        /** The ids of the videos that an input is known to be. A file may have several views. */
+        List<String> idsAt(String input);
+
+        /** Whether an input is a new video at the place of an earlier one, as after a recorder has rotated its files. */
+        boolean isSuccessor(String input);
+
+        /** The views of an input that lists have chosen; empty unless the collection has only such views of it. */
+        List<VideoSource> rowsAt(String input);
+
+        /**
+         * Whether an input may have the id of one of the videos.
+         *
+         * @param ownView whether a list has chosen its range or region
+         */
+        boolean mayTake(String id, String input, boolean ownView);
+    }
 
     /**
      * Reads what {@link #write} left in an output folder; empty where it left nothing.
@@ -56,6 +81,11 @@ public final class KnownVideos {
         ids.putIfAbsent(uri, id);
     }
 
+    /** Forgets which id a place had, since other videos lie there now. */
+    void vacate(String uri) {
+        ids.remove(uri);
+    }
+
     /** Writes all ids into an output folder. */
     public void write(FileSystem files, Location output) {
         files.write(output.resolve(OutputNames.VIDEO_IDS), out -> {
@@ -68,18 +98,23 @@ public final class KnownVideos {
         });
     }
 
-    /**
-     * For a job that appends. Every earlier video then stays, so a new one must not get its id just by its name.
-     *
-     * @param published the ids of the videos that have labels
-     * @param isSame tells whether the video at a URI is the published one with an id
-     */
-    public void reserve(Set<String> published, BiPredicate<String, String> isSame) {
-        mayTake = (id, uri) -> published.contains(id) ? isSame.test(id, uri) : uri.equals(uris.getOrDefault(id, uri));
+    /** For a job that appends. Every earlier video then stays, so a new one must not get its id just by its name. */
+    public void reserve(Published videos) {
+        collection = Optional.of(videos);
     }
 
-    boolean mayTake(String id, String uri) {
-        return mayTake.test(id, uri);
+    /** Present for a job that appends. */
+    Optional<Published> collection() {
+        return collection;
+    }
+
+    boolean mayTake(String id, VideoIds.Candidate video) {
+        String uri = video.uri();
+        return collection
+                .map(videos -> videos.has(id)
+                        ? videos.mayTake(id, uri, video.choice().isPresent())
+                        : uri.equals(uris.getOrDefault(id, uri)))
+                .orElse(true);
     }
 
     Optional<String> id(String uri) {

@@ -83,6 +83,7 @@ public final class VideoIds {
     /** The ids of the videos, in their order. */
     List<String> assign() {
         give(video -> Optional.of(video.name()).filter(name -> video.chosen()));
+        known.collection().ifPresent(this::giveRecognised);
         give(video -> known.id(video.uri()));
         Predicate<Candidate> ownsName = alone(video -> safe(video.name()));
         Predicate<Candidate> ownsFileName = alone(video -> video.uri().replaceFirst(".*/(?=.)", ""));
@@ -113,6 +114,19 @@ public final class VideoIds {
             all.add(id == null ? numbered(videos.get(i)) : id);
         }
         return all;
+    }
+
+    /** The videos of a collection keep their ids wherever they lie. A new video at the place of an earlier one is numbered. */
+    private void giveRecognised(KnownVideos.Published collection) {
+        give(video -> collection.idsAt(video.uri()).stream()
+                .filter(id -> known.mayTake(id, video))
+                .findFirst());
+        for (int i = 0; i < ids.length; i++) {
+            Candidate video = videos.get(i);
+            if (ids[i] == null && collection.isSuccessor(video.uri())) {
+                ids[i] = numbered(video);
+            }
+        }
     }
 
     /**
@@ -147,7 +161,7 @@ public final class VideoIds {
             Candidate video = videos.get(i);
             Optional<String> id = ids[i] == null ? wanted.apply(video) : Optional.empty();
             id = id.filter(one -> !taken.contains(one)
-                    && ((video.chosen() && one.equals(video.name())) || known.mayTake(one, video.uri())));
+                    && ((video.chosen() && one.equals(video.name())) || known.mayTake(one, video)));
             Integer other = id.isEmpty() ? null : first.putIfAbsent(id.get(), i);
             if (other != null && !videos.get(other).uri().equals(video.uri())) {
                 contested.add(id.orElseThrow());
@@ -162,7 +176,7 @@ public final class VideoIds {
 
     private String numbered(Candidate video) {
         int number = 2;
-        while (!known.mayTake(safe(video.name()) + "-" + number, video.uri())
+        while (!known.mayTake(safe(video.name()) + "-" + number, video)
                 || !taken.add(safe(video.name()) + "-" + number)) {
             number++;
         }

@@ -6,6 +6,7 @@ import io.flowcut.activities.video.FileCursor;
 import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.activities.video.probe.SectionDecoder.Section;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.WarningTexts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -54,7 +55,7 @@ final class DecodingPass {
         }
         long lost = frames == 0 ? decode(first, 0) : resume(file, opener);
         if (lost > 0) {
-            warnings.add(FileProbe.DAMAGED + lost + " packets could not be decoded");
+            warnings.add(WarningTexts.DAMAGED + lost + " packets could not be decoded");
         }
         if (frames < declared) {
             warnings.add(frames + " of the " + declared + " frames that the file declares were found");

@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record FileProbe(
         Storage storage, FileSystem.Entry entry, Selection selection, ProbeCache cache, StepProgress progress) {
-    /** How the warning about packets that cannot be decoded begins. */
-    public static final String DAMAGED = "the file is damaged: ";
-
     private static final int THREADS = 2;
     private static final String PACKETS = "listed packets";
 

@@ -34,7 +34,7 @@ public final class VideoContent {
 
     /** Which of some digests is that of a video. What is missing, or is no video, has none. */
     public static Optional<String> among(Storage storage, String uri, Set<String> digests) {
-        Location place = Location.of(uri);
+
         VideoProber prober = new VideoProber(storage);
         VideoSource start = new VideoSource("video", uri, Optional.empty()).with(FootageConfig.DEFAULT.between(0, 2));
         Map<VideoSource, VideoInfo> probed = new HashMap<>();
@@ -45,11 +45,21 @@ public final class VideoContent {
         };
         try {
             // The digest of most video files, and of a single image, is that of the bytes.
-            return Optional.of(place)
+            return ofBytesAmong(storage, uri, digests)
+                    .or(() -> digests.stream().filter(fits).findFirst());
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            return Optional.empty();
+        }
+    }
+
+    /** Like {@link #among}, for a file whose digest is that of its bytes. It decodes nothing. */
+    public static Optional<String> ofBytesAmong(Storage storage, String uri, Set<String> digests) {
+        try {
+            return Optional.of(Location.of(uri))
                     .filter(storage.files()::isFile)
                     .map(file -> Sha256.of(storage.files(), file, bytes -> {}))
-                    .filter(digests::contains)
-                    .or(() -> digests.stream().filter(fits).findFirst());
+                    .filter(digests::contains);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             return Optional.empty();

@@ -1,4 +1,4 @@
-package io.flowcut.worker.run;
+package io.flowcut.worker.output;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -73,7 +73,7 @@ public final class WaitingObjects {
     }
 
     /** Those of a video's complete frames for which no object waits. */
-    List<FrameRange> complete(String digest, List<FrameRange> marked) {
+    public List<FrameRange> complete(String digest, List<FrameRange> marked) {
         List<FrameRange> rest = marked;
         for (Waiting object : objects) {
             if (object.digest().equals(digest)) {

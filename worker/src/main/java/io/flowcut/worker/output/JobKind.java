@@ -1,4 +1,4 @@
-package io.flowcut.worker.run;
+package io.flowcut.worker.output;
 
 import io.flowcut.worker.experiments.JobRun;
 import java.util.stream.Stream;
@@ -11,13 +11,13 @@ public enum JobKind {
     SELF_TRAINING(JobRun.SELF_TRAINING, "SelfTrain", "SelfTrain");
 
     /** What its MLflow runs are called. */
-    final String verb;
+    public final String verb;
 
     /** The public workflow, which commands and applications start. */
-    final String workflow;
+    public final String workflow;
 
     /** The workflow that the commands of 0.5.0 and earlier started. */
-    final String released;
+    public final String released;
 
     JobKind(String verb, String workflow, String released) {
         this.verb = verb;
@@ -25,7 +25,7 @@ public enum JobKind {
         this.released = released;
     }
 
-    static JobKind of(String workflowType) {
+    public static JobKind of(String workflowType) {
         return Stream.of(values())
                 .filter(kind -> workflowType.equals(kind.workflow) || workflowType.equals(kind.released))
                 .findFirst()

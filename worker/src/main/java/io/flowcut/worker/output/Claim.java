@@ -1,4 +1,4 @@
-package io.flowcut.worker.run;
+package io.flowcut.worker.output;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -27,7 +27,10 @@ import org.apache.commons.lang3.function.FailableSupplier;
  *
  * @param renewed when the file was last written
  */
-record Claim(Location folder, Location file, Instant renewed, Owner owner) {
+public record Claim(Location folder, Location file, Instant renewed, Owner owner) {
+    /** A process that has not renewed its claim, or the journal, for so long is dead. */
+    public static final Duration PROCESS_LEASE = Duration.ofMinutes(1);
+
     private static final int LISTINGS = 6;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
@@ -41,7 +44,7 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
      * @param folder URI of the folder that was claimed, which tells a copy from the original; empty in claims of 0.6.0
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Owner(
+    public record Owner(
             String job,
             JobKind kind,
             long sinceMillis,
@@ -51,17 +54,17 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
             boolean finished,
             String namespaceId,
             String folder) {
-        Owner {
+        public Owner {
             namespaceId = namespaceId == null ? "" : namespaceId;
             folder = folder == null ? "" : folder;
         }
 
-        Owner asFinished() {
+        public Owner asFinished() {
             return new Owner(
                     job, kind, sinceMillis, service, firstRun, process, /* finished= */ true, namespaceId, folder);
         }
 
-        Owner startedAs(String run) {
+        public Owner startedAs(String run) {
             return new Owner(job, kind, sinceMillis, service, run, process, finished, namespaceId, folder);
         }
     }
@@ -72,23 +75,23 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
      *     resolve. Empty in claims of 0.6.0, and on systems other than Linux
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Holder(String host, long pid, long startMillis, String machine) {
+    public record Holder(String host, long pid, long startMillis, String machine) {
         private static final String UNRESOLVED = "localhost";
 
-        static final Holder THIS =
+        public static final Holder THIS =
                 new Holder(hostName(), ProcessHandle.current().pid(), start(ProcessHandle.current()), machineId());
 
-        Holder {
+        public Holder {
             machine = machine == null ? "" : machine;
         }
 
         /** Whether its id means the same to this process. */
-        boolean isHere() {
+        public boolean isHere() {
             boolean known = !machine.isEmpty() && !THIS.machine.isEmpty();
             return known ? machine.equals(THIS.machine) : (host.equals(THIS.host) && !host.equals(UNRESOLVED));
         }
 
-        static long start(ProcessHandle process) {
+        public static long start(ProcessHandle process) {
             return process.info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
         }
 
@@ -119,19 +122,19 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
         }
     }
 
-    static Claim write(FileSystem files, Location folder, Owner owner) {
+    public static Claim write(FileSystem files, Location folder, Owner owner) {
         String name = owner.firstRun().isEmpty() ? UUID.randomUUID().toString() : owner.firstRun();
         Claim claim = new Claim(folder, file(folder, name), Instant.now(), owner);
         files.write(claim.file(), out -> out.write(Json.bytes(owner)));
         return claim;
     }
 
-    static Location file(Location folder, String name) {
+    public static Location file(Location folder, String name) {
         return folder.resolve(OutputNames.CLAIMS).resolve(name + ".json");
     }
 
     /** That of a job on a Temporal service, unless it has been released. */
-    static Optional<Claim> ofJob(FileSystem files, Location folder, String firstRun) {
+    public static Optional<Claim> ofJob(FileSystem files, Location folder, String firstRun) {
         return files.stat(file(folder, firstRun)).flatMap(entry -> read(files, folder, entry));
     }
 
@@ -140,7 +143,7 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
      *
      * @throws FlowCutException of type Storage when one is listed again and again, but cannot be read
      */
-    static List<Claim> all(FileSystem files, Location folder, Predicate<Location> own) {
+    public static List<Claim> all(FileSystem files, Location folder, Predicate<Location> own) {
         for (int listing = 1; ; listing++) {
             List<Claim> found = new ArrayList<>();
             List<Location> vanished = new ArrayList<>();
@@ -176,7 +179,7 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
     }
 
     /** Returns false where it is gone, since another job has taken its owner for dead. */
-    boolean renew(FileSystem files) {
+    public boolean renew(FileSystem files) {
         boolean held = files.isFile(file);
         if (held) {
             files.write(file, out -> out.write(Json.bytes(owner)));
@@ -184,7 +187,7 @@ record Claim(Location folder, Location file, Instant renewed, Owner owner) {
         return held;
     }
 
-    boolean isOlderThan(Duration age) {
+    public boolean isOlderThan(Duration age) {
         return renewed.plus(age).isBefore(Instant.now());
     }
 }

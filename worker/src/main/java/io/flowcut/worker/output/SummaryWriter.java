@@ -1,14 +1,14 @@
-package io.flowcut.worker.run;
+package io.flowcut.worker.output;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CompleteFrames;
@@ -40,11 +40,11 @@ import io.flowcut.worker.report.RunSummary.Digests;
 import io.flowcut.worker.report.RunSummary.Model;
 import io.flowcut.worker.report.RunSummary.Step;
 import io.flowcut.worker.report.RunSummary.Video;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Settings;
-import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FlowCutException;
@@ -55,7 +55,10 @@ import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
+import io.flowcut.workflows.video.WarningTexts;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -67,133 +70,98 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes run.json and the report beside labels that are in their place, however these came there. */
+/** Writes run.json and the report of the next version of an output. */
 final class SummaryWriter {
     private static final ObjectWriter JSON = Json.READABLE.writer().without(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
 
-    private final String name;
+    private final Output output;
+    private final StepProgress progress;
+    private final RunFacts facts;
+    private final Labels labels;
     private final FlowCutConfig config;
-    private final String labelledBy;
-    private final String promptsPath;
-    private final int duplicateRows;
-    private final RunFolder.Staging outputs;
     private final Storage storage;
     private final Location folder;
 
-    /** For labels that were made as the settings say. */
-    SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config) {
-        this(outputs, name, config, Provenance.of(config.pipeline()).toString());
+    /** @param manifest empty where the store does not know what the labels were made from */
+    record Labels(DatasetResult result, Optional<RunManifest> manifest, LabelDigests digests) {}
+
+    /** What becomes of the report when the labels change. */
+    enum Report {
+        WRITTEN,
+        POSTPONED
     }
 
-    SummaryWriter(RunFolder.Staging outputs, String name, FlowCutConfig config, String labelledBy) {
-        this(outputs, name, config, labelledBy, Preparation.promptsPath(config.pipeline()), 0);
+    SummaryWriter(OutputWriter writer, RunFacts facts, Labels labels) {
+        this.facts = facts;
+        this.labels = labels;
+        output = writer.output();
+        progress = writer.progress();
+        config = facts.config();
+        storage = output.storage();
+        folder = output.root();
     }
 
-    /** For a job that may have been started in another directory. */
-    SummaryWriter(RunFolder.Staging outputs, DatasetRequest request, FlowCutConfig worker) {
-        this(
-                outputs,
-                request.name(),
-                worker.with(request.config()),
-                Provenance.of(request.config()).toString(),
-                request.promptsPath(),
-                request.duplicateRows());
-    }
-
-    SummaryWriter(
-            RunFolder.Staging outputs,
-            String name,
-            FlowCutConfig config,
-            String labelledBy,
-            String promptsPath,
-            int duplicateRows) {
-        this.duplicateRows = duplicateRows;
-        this.promptsPath = promptsPath;
-        this.name = name;
-        this.config = config;
-        this.labelledBy = labelledBy;
-        this.outputs = outputs;
-        storage = outputs.storage();
-        folder = outputs.folder().root();
-    }
-
-    /** Writes the report, and then run.json. */
-    LabelJob.Labelled write(DatasetResult result, Instant started, Instant ended) {
-        RunSummary summary = build(result, started, ended);
-        boolean appended = summary.appended() != null;
-        if (appended) {
-            // The readers of a collection need not wait for the report. Programs may take the run.json of another
-            // output for the end of its job.
-            writeWithoutReport(result, summary);
+    /** Writes the files to a staging folder, and returns run.json with its first video alone. */
+    RunSummary stage(Staging staging, Report report) {
+        RunSummary summary = build(labels.result(), facts.started(), facts.ended());
+        if (report == Report.WRITTEN) {
+            stageReport(staging.place(), summary);
         }
-        ArtifactStore store = storage.artifacts();
-        CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, result.outcomes());
-        StepProgress images = outputs.progress().tally("images in the report");
-        Function<VideoInfo, FrameSource> frames = video -> new CountedFrames(
-                WorkingFrames.toReduce(new VideoProber(storage).readable(video), storage, HtmlReport.SIDE), images);
-        new HtmlReport(frames, checked::of, outputs.progress())
-                .write(
-                        outputs.folder().local(),
-                        summary,
-                        ReportedVideos.of(new Outcomes(store).labelled(result.outcomes()), store),
-                        store);
-        upload(OutputNames.REPORT);
-        upload(OutputNames.PREVIEW);
-        if (!appended) {
-            writeWithoutReport(result, summary);
-        }
-        // Videos are read from the store, which will be closed.
-        return new LabelJob.Labelled(
-                summary.listing(1), folder.resolve(OutputNames.REPORT).toString(), folder, Optional.empty());
-    }
-
-    /** Writes run.json alone, and which run in the store the labels are of; the report takes longer than the labels. */
-    void writeWithoutReport(DatasetResult result, RunSummary summary) {
-        manifest(result).ifPresent(run -> write(OutputNames.RUN, out -> out.write(run.json())));
-        write(OutputNames.SUMMARY, out -> {
+        storage.files().write(staging.place().resolve(OutputNames.SUMMARY), out -> {
             JSON.writeValue(out, summary);
             out.write('\n');
         });
+        // The other videos are read from the store, which will be closed.
+        return summary.listing(1);
     }
 
-    private Optional<RunManifest> manifest(DatasetResult result) {
-        return new StoredLabels(storage).inStore(folder, run -> run.digest().equals(result.digest()));
-    }
-
-    private void write(String file, Content content) {
-        storage.files().write(Location.of(outputs.folder().local().resolve(file)), content);
-        upload(file);
-    }
-
-    /** Brings a file from this machine to an output folder in S3. */
-    private void upload(String file) {
-        if (folder.path().isEmpty()) {
-            storage.files().copy(Location.of(outputs.folder().local().resolve(file)), folder.resolve(file));
+    private void stageReport(Location staging, RunSummary summary) {
+        ArtifactStore store = storage.artifacts();
+        ArtifactRef outcomes = labels.result().outcomes();
+        CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, outcomes);
+        StepProgress images = progress.tally("images in the report");
+        Function<VideoInfo, FrameSource> frames = video -> new CountedFrames(
+                WorkingFrames.toReduce(new VideoProber(storage).readable(video), storage, HtmlReport.SIDE), images);
+        // The report of an output in S3 is written on this machine, where the next one finds its images.
+        Path written = staging.path().orElseGet(output::localFolder);
+        new HtmlReport(frames, checked::of, progress)
+                .write(
+                        written,
+                        folder.path(),
+                        summary,
+                        ReportedVideos.of(new Outcomes(store).labelled(outcomes), store),
+                        store);
+        if (staging.path().isEmpty()) {
+            Parallel.forEach(
+                    staging,
+                    List.of(OutputNames.REPORT, OutputNames.PREVIEW),
+                    name -> storage.files().copy(Location.of(written.resolve(name)), staging.resolve(name)));
         }
     }
 
-    RunSummary build(DatasetResult result, Instant started, Instant ended) {
+    private RunSummary build(DatasetResult result, Instant started, Instant ended) {
         ArtifactStore store = storage.artifacts();
         CompleteFrames complete = new CompleteFrames(storage.files(), folder, store);
         WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
-        Optional<RunManifest> run = manifest(result);
+        Optional<RunManifest> run = labels.manifest();
         CollectionChanges changes = run.map(RunManifest::changes).orElse(CollectionChanges.NONE);
         String startedAt = started.truncatedTo(ChronoUnit.SECONDS).toString();
         BiFunction<VideoResult, Coverage, List<FrameRange>> completeFrames = (video, seen) -> waiting.complete(
                 video.info().digest(), FrameRanges.with(complete.of(video.info(), seen), givenCompletely(video)));
-        VideoDetails details = VideoDetails.of(result.outcomes(), completeFrames, store, outputs.progress());
+        VideoDetails details = VideoDetails.of(result.outcomes(), completeFrames, store, progress);
         Function<VideoResult, Video> described = video ->
                 video(video, details.ignored(video), details.complete(video), origin(video, changes, startedAt));
-        Provenance methods = Provenance.of(changes.labelledByOr(labelledBy));
+        Provenance methods = changes.labelledByOr(facts.labelledBy());
+        List<Warning> warnings = warnings(result, changes, details);
         boolean prompted = details.hasPrompts();
         int failed = result.failedVideos();
         Counts counts = new Counts(
                 result.videos() - failed, failed, result.frames(), result.masks(), result.tracks(), result.segments());
         return new RunSummary(
                 RunSummary.FORMAT_VERSION,
-                name,
+                facts.name(),
                 failed == 0 ? "done" : "doneWithSkippedVideos",
                 (prompted ? methods.withPrompts() : methods).toString(),
                 BuildInfo.versions(),
@@ -204,16 +172,22 @@ final class SummaryWriter {
                 changes.appended(),
                 result.classes().orElse(null),
                 prompted ? prompts() : null,
-                promptsPath,
+                facts.promptsPath(),
                 run.flatMap(this::estimate).orElse(null),
-                digests(result, details.inputs()),
+                new Digests(
+                        details.inputs(),
+                        labels.digests().annotations(),
+                        labels.digests().segments(),
+                        result.digest()),
                 models(result.stats()),
                 withRest(steps(result.stats()), seconds),
                 GpuUse.of(result.stats(), config.pipeline()),
-                warnings(result, changes, details),
+                Stream.concat(Warning.messages(warnings).stream(), details.doubts().warnings().stream())
+                        .toList(),
+                warnings,
                 details.doubts(),
                 failures(result),
-                duplicateRows,
+                facts.duplicateRows(),
                 () -> Streams.stream(labelled).map(described).iterator(),
                 ConfigSchema.sections(ConfigSchema.keys(config)));
     }
@@ -233,7 +207,7 @@ final class SummaryWriter {
         return video.kept().isEmpty()
                         && pipeline.method().labelsGivenFramesAlone()
                         && !pipeline.prompts().addMissing()
-                ? Proposers.completeFrames(video.info(), storage.artifacts(), outputs.progress())
+                ? Proposers.completeFrames(video.info(), storage.artifacts(), progress)
                 : List.of();
     }
 
@@ -250,22 +224,24 @@ final class SummaryWriter {
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
     private Optional<Estimate> estimate(RunManifest run) {
-        return Sample.read(storage.files(), folder, new StoredLabels(storage).found(run))
+        return Sample.read(storage.files(), folder, new Outcomes(storage.artifacts()).labelled(run.found()))
                 .flatMap(Sample::estimate);
     }
 
-    /** Those about the collection, those of the videos, whether the run found next to nothing, and last the doubts. */
-    private List<String> warnings(DatasetResult result, CollectionChanges changes, VideoDetails details) {
-        List<String> warnings = new ArrayList<>(changes.warnings());
-        warnings.addAll(result.warnings());
+    /** The warnings about the collection, those about its videos, and whether the job has found next to nothing. */
+    private List<Warning> warnings(DatasetResult result, CollectionChanges changes, VideoDetails details) {
+        List<Warning> warnings = new ArrayList<>(changes.warningDetails());
+        warnings.addAll(
+                labels.manifest().map(RunManifest::warnings).orElseGet(() -> WarningTexts.read(result.warnings())));
         // Fewer masks than that cannot be in half of the frames. Those in which nothing moves are expected to have
         // none.
         if (!config.pipeline().method().labelsGivenFramesAlone()
                 && 2 * result.masks() < result.frames() - details.stillFrames()) {
             String counts = result.masks() + " masks in " + result.frames() + " frames";
-            warnings.add("most frames have no mask (" + counts + "); " + likelyCause(result));
+            warnings.add(Warning.ofOutput(
+                    Warning.FEW_MASKS, "most frames have no mask (" + counts + "); " + likelyCause(result)));
         }
-        warnings.addAll(details.doubts().warnings());
+
         return warnings;
     }
 
@@ -297,7 +273,7 @@ final class SummaryWriter {
                         origin.settings());
     }
 
-    static Video video(
+    private static Video video(
             VideoResult result, @Nullable Rle ignored, List<FrameRange> complete, @Nullable RecordedOrigin origin) {
         VideoInfo info = result.info();
         List<Doubt> doubts = Doubts.outside(info, complete);
@@ -335,7 +311,7 @@ final class SummaryWriter {
         return models;
     }
 
-    private static List<Step> steps(List<StepStats> stats) {
+    static List<Step> steps(List<StepStats> stats) {
         return stats.stream()
                 .map(step -> new Step(step.step(), step.computed(), step.reused(), step.seconds()))
                 .toList();
@@ -349,11 +325,6 @@ final class SummaryWriter {
         double rest = seconds - steps.stream().mapToDouble(Step::seconds).sum();
         return Stream.concat(steps.stream(), Stream.of(new Step(RunSummary.OTHER, 0, 0, Math.max(0, rest))))
                 .toList();
-    }
-
-    private Digests digests(DatasetResult result, String inputs) {
-        String annotations = outputs.digest(OutputNames.ANNOTATIONS);
-        return new Digests(inputs, annotations, outputs.digest(OutputNames.SEGMENTS), result.digest());
     }
 
     private static final class CountedFrames implements FrameSource {

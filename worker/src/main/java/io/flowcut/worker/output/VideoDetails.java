@@ -1,11 +1,10 @@
-package io.flowcut.worker.run;
+package io.flowcut.worker.output;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.doubts.DoubtFinder;
 import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Coverage;
@@ -16,6 +15,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +74,7 @@ final class VideoDetails {
         contents.bytes(info.digest().getBytes(StandardCharsets.US_ASCII));
         prompts |= info.source().prompts().isPresent();
         newFrames += video.kept().isEmpty() ? info.labelled().count() : 0;
-        stillFrames += DoubtFinder.nothingMovesIn(info)
+        stillFrames += info.warnsOf(Warning.NOTHING_MOVES)
                 ? info.labelled().count()
                 : info.footage().idleFrames();
         if (!info.doubts().isEmpty()) {

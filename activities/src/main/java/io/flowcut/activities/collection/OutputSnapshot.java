@@ -1,5 +1,6 @@
 package io.flowcut.activities.collection;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -9,10 +10,17 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.CorrectionState;
+import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.RecordedOrigin;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
+import io.flowcut.activities.video.input.KnownVideos;
+import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.activities.video.probe.VideoContent;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.ErrorType;
@@ -24,27 +32,37 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The labels that an output folder holds, and what they were made from. The folder says which videos it has, and the store has their tracks. Where the
- * store has lost these, they are read back from the labels. Not thread-safe.
+ * One version of an output: its labels, and what they were made from. The folder says which videos it has, and the store has their tracks. Where the
+ * store has lost these, they are read back from the labels. It opens what any release has left, also after a kill. Not thread-safe.
  */
-public final class PublishedLabels {
+public final class OutputSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger(OutputSnapshot.class);
     private static final RecordedOrigin UNKNOWN = new RecordedOrigin("", "", Map.of());
 
     private final FileSystem files;
     private final ArtifactStore store;
     private final Location root;
-    private final Optional<RecordedRun> summary;
+    private final Optional<FileSystem.Entry> summaryFile;
+    private final Optional<LabelRun> summary;
+    private final Optional<RunManifest> beside;
+    private final Optional<ReleasedEdit> unfinished;
     private final Optional<RunManifest> run;
     private final RecordedOrigin usualOrigin;
-    private final Map<String, RecordedRun.Video> recorded = new LinkedHashMap<>();
+    private final Map<String, SourceVideo> recorded = new LinkedHashMap<>();
+    private final Supplier<ArtifactRef> found = Suppliers.memoize(this::findOutcomes)::get;
+    private final Supplier<List<String>> classes = Suppliers.memoize(this::readClasses)::get;
 
     /** The masks of the videos that were read back from the labels, as {@link #masksOf} tells them. */
     private final Set<String> restoredMasks = new HashSet<>();
@@ -60,23 +78,125 @@ public final class PublishedLabels {
         }
     }
 
-    public PublishedLabels(FileSystem files, ArtifactStore store, Location root) {
+    public OutputSnapshot(FileSystem files, ArtifactStore store, Location root) {
         this.files = files;
         this.store = store;
         this.root = root;
-        summary = RecordedRun.find(files, root);
+        // It is looked at first, so that a commit during the reading is noticed later.
+        summaryFile = summaryFile();
+        unfinished = ReleasedEdit.find(files, root);
+        summary = unfinished.map(ReleasedEdit::summary).or(() -> LabelRun.find(files, root));
         summary.ifPresent(one -> one.videos().forEach(video -> recorded.put(video.videoId(), video)));
-        usualOrigin = summary.map(RecordedRun::origin).orElse(UNKNOWN);
-        Optional<RunManifest> beside = RunManifest.beside(files, root);
-        if (summary.isPresent()) {
-            String digest = summary.get().digests().dataset();
-            Predicate<RunManifest> wroteThem = one -> one.digest().equals(digest);
-            run = beside.filter(wroteThem)
-                    .or(() -> RunManifest.find(store, root.uri()).filter(wroteThem));
-        } else {
-            // A kill has come between two files. These are the last labels that were whole.
-            run = beside.filter(any -> hasLabelFile());
+        unfinished.ifPresent(edit -> edit.removed().forEach(recorded::remove));
+        usualOrigin = summary.map(LabelRun::usualOrigin).orElse(UNKNOWN);
+        beside = RunManifest.beside(files, root);
+        run = findManifest();
+    }
+
+    private Optional<FileSystem.Entry> summaryFile() {
+        return files.statFile(root.resolve(OutputNames.SUMMARY));
+    }
+
+    private Optional<RunManifest> findManifest() {
+        if (unfinished.isPresent()) {
+            return Optional.of(unfinished.get().manifest(root, beside));
         }
+        if (summary.isEmpty()) {
+            // A commit is under way, or an earlier release was killed in one. These are the last labels that were
+            // whole.
+            return beside.filter(any -> hasLabelFile());
+        }
+        FirstManifests first =
+                new FirstManifests(files, store, root, summary.get().name());
+        Predicate<RunManifest> wroteThem = one -> one.digest().isEmpty()
+                ? first.wroteTheLabels(one)
+                : one.digest().equals(digest());
+        return beside.filter(wroteThem).or(() -> RunManifest.search(store, root, wroteThem));
+    }
+
+    /** Tells this snapshot from every other one of its output. */
+    public String version() {
+        return String.join(
+                " ",
+                beside.map(RunManifest::finished).orElse("-"),
+                summary.map(LabelRun::startedAt).orElse("-"),
+                digest(),
+                unfinished.map(edit -> edit.found().sha256()).orElse("-"));
+    }
+
+    /** Whether the output is still as it was read. It takes two small requests. */
+    public boolean isCurrent() {
+        return summaryFile().equals(summaryFile)
+                && RunManifest.beside(files, root).map(RunManifest::finished).equals(beside.map(RunManifest::finished));
+    }
+
+    public Optional<LabelRun> findSummary() {
+        return summary;
+    }
+
+    /** @throws FlowCutException of type BadInput when run.json is missing or damaged */
+    public LabelRun summary() {
+        return summary.orElseGet(() -> {
+            // This names the cause, unless a commit has ended meanwhile.
+            LabelRun.asRecorded(new LabelFiles(files), root.toString());
+            throw FlowCutException.storage(root, "has changed while it was read", null);
+        });
+    }
+
+    /**
+     * How its videos ended, before any correction, and with the places where they lie now.
+     *
+     * @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing
+     */
+    public ArtifactRef found() {
+        return found.get();
+    }
+
+    private ArtifactRef findOutcomes() {
+        summary();
+        RunManifest manifest = run.orElseThrow(
+                () -> FlowCutException.badInput(
+                        root,
+                        "the artifacts of its labels are not there; run flowcut label again, or name their store with --set storage.uri=..."));
+        MovedVideos places = LabelRun.places(files, root);
+        return new Outcomes(store).replace(manifest.found(), video -> {
+            String before = video.info().source().uri();
+            String now = places.find(before, video.info().digest());
+            return now.equals(before) ? Optional.empty() : Optional.of(video.at(now));
+        });
+    }
+
+    /** The corrections of its videos as they are stored now. The labels may lack the latest. */
+    public CheckedTracks corrections() {
+        return new CheckedTracks(files, root.uri(), store, found());
+    }
+
+    /** The state of the corrections that the labels were written with; empty where a release up to 0.7.0 wrote them. */
+    public Optional<CorrectionState> writtenWith() {
+        return run.map(RunManifest::corrections).map(CorrectionState::new);
+    }
+
+    /** Whether the labels of an output are known to lack corrections that are stored. It does not read run.json, which may be large. */
+    public static boolean lacksCorrections(FileSystem files, Location root) {
+        return files.isFile(root.resolve(OutputNames.IMPORT))
+                || RunManifest.beside(files, root)
+                        .map(RunManifest::corrections)
+                        .filter(written -> !written.equals(
+                                CorrectionState.read(files, root).files()))
+                        .filter(any -> files.isFile(root.resolve(OutputNames.SUMMARY)))
+                        .isPresent();
+    }
+
+    public boolean lacksCorrections() {
+        return lacksCorrections(files, root);
+    }
+
+    /** The ids of all videos that the files of the labels may hold, which includes those of an unfinished removal. */
+    public Set<String> idsInTheFiles() {
+        Set<String> ids = new LinkedHashSet<>();
+        videos().forEach(video -> ids.add(video.videoId()));
+        unfinished.ifPresent(edit -> ids.addAll(edit.removed()));
+        return ids;
     }
 
     private boolean hasLabelFile() {
@@ -92,7 +212,7 @@ public final class PublishedLabels {
         return summary.map(one -> one.digests().dataset()).orElse("");
     }
 
-    public Optional<RunManifest> run() {
+    public Optional<RunManifest> manifest() {
         return run;
     }
 
@@ -160,14 +280,13 @@ public final class PublishedLabels {
         }
     }
 
-    private void restore(
-            RecordedRun all, Predicate<String> wanted, Consumer<VideoResult> action, StepProgress progress) {
+    private void restore(LabelRun all, Predicate<String> wanted, Consumer<VideoResult> action, StepProgress progress) {
         Map<String, VideoResult> stored = new HashMap<>();
         forEachStored(video -> stored.put(video.videoId(), video));
         String namedBy = all.classes() == null ? "" : all.classes().namedBy();
         try (LabelReadBack labels = LabelReadBack.open(packed())) {
             RestoredVideos restorer = new RestoredVideos(store, labels, namedBy);
-            for (RecordedRun.Video video : recorded.values()) {
+            for (SourceVideo video : recorded.values()) {
                 if (wanted.test(video.videoId())) {
                     Optional<VideoResult> known = Optional.ofNullable(stored.get(video.videoId()));
                     action.accept(known.filter(restorer::isStored).orElseGet(() -> {
@@ -197,8 +316,8 @@ public final class PublishedLabels {
 
     /** As far as run.json tells it. */
     private VideoOrigin origin(String id) {
-        Optional<RecordedRun.Video> video = Optional.ofNullable(recorded.get(id));
-        RecordedOrigin told = video.map(RecordedRun.Video::origin).orElse(usualOrigin);
+        Optional<SourceVideo> video = Optional.ofNullable(recorded.get(id));
+        RecordedOrigin told = video.map(SourceVideo::origin).orElse(usualOrigin);
         Optional<String> ignored =
                 video.map(one -> one.ignored() == null ? "" : one.ignored().compressed());
         VideoOrigin.Kept kept = new VideoOrigin.Kept(told.startedAt(), ignored, /* restored= */ false);
@@ -206,18 +325,28 @@ public final class PublishedLabels {
     }
 
     /** In the order of their numbers. */
-    List<String> classes() {
-        if (!hasLabelFile()) {
+    public List<String> classes() {
+        return classes.get();
+    }
+
+    private List<String> readClasses() {
+        if (isEmpty() || !hasLabelFile()) {
             return List.of();
         }
         try (LabelReadBack labels = LabelReadBack.open(packed())) {
             return labels.classes();
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            // Writing the labels anew is how a damaged file is repaired.
+            LOG.warn("{}; the classes are numbered anew", e.getMessage());
+            return List.of();
         }
     }
 
     /** When its run.json was written. A file that is younger is not the one that was published. Empty where no file can be trusted. */
     public Optional<Instant> written() {
-        return summary.flatMap(any -> files.stat(root.resolve(OutputNames.SUMMARY)))
+        return summaryFile
+                .filter(any -> summary.isPresent() && unfinished.isEmpty())
                 .map(FileSystem.Entry::modifiedAtTheLatest);
     }
 
@@ -244,5 +373,23 @@ public final class PublishedLabels {
         Set<String> masks = new HashSet<>();
         forEachIn(store, outcomes, video -> masks.add(masksOf(video)));
         return masks;
+    }
+
+    /** The ids that a folder remembers, or else those that the last job into it gave; a submitted job may have left no run.json. */
+    public static KnownVideos knownVideos(FileSystem files, ArtifactStore store, Location folder) {
+        return KnownVideos.read(files, folder).orElseGet(() -> {
+            KnownVideos known = new KnownVideos();
+            Optional<LabelRun> summary = LabelRun.find(files, folder);
+            if (summary.isPresent()) {
+                summary.get().videos().forEach(video -> known.put(video.videoId(), video.uri()));
+            } else {
+                RunManifest.find(store, folder.uri())
+                        .ifPresent(run -> new Outcomes(store)
+                                .labelled(run.found())
+                                .forEach(video -> known.put(
+                                        video.videoId(), video.info().source().uri())));
+            }
+            return known;
+        });
     }
 }

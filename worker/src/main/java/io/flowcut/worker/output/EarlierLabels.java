@@ -1,22 +1,21 @@
-package io.flowcut.worker.run;
+package io.flowcut.worker.output;
 
+import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.VisSplice;
 import io.flowcut.activities.label.DatasetAssembly;
-import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.RunManifest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.ClassCounts;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -49,13 +49,18 @@ final class EarlierLabels {
     private final Map<String, VideoResult> kept = new HashMap<>();
 
     /** @param found how the videos ended, before any correction */
-    EarlierLabels(RunFolder.Staging outputs, ArtifactRef found, CheckedTracks checked, Predicate<VideoResult> changed) {
-        files = outputs.storage().files();
-        store = outputs.storage().artifacts();
-        root = outputs.folder().root();
+    EarlierLabels(
+            Output output,
+            OutputSnapshot base,
+            ArtifactRef found,
+            CheckedTracks checked,
+            Predicate<VideoResult> changed) {
+        files = output.storage().files();
+        store = output.storage().artifacts();
+        root = output.root();
         this.checked = checked;
-        Optional<RunManifest> run = RunManifest.beside(files, root)
-                .filter(one -> one.references().size() == 2 && outputs.hasPublished(one.digest()));
+        Optional<RunManifest> run =
+                base.manifest().filter(one -> one.references().size() == 2 && arePublished(one.digest()));
         if (run.isEmpty()) {
             return;
         }
@@ -75,6 +80,17 @@ final class EarlierLabels {
                 kept.put(id, with(video, published, published.tracks(), published.segments()));
             }
         });
+    }
+
+    /** Whether both label files are in their place, and have this digest together. */
+    private boolean arePublished(String digest) {
+        Location annotations = root.resolve(OutputNames.ANNOTATIONS);
+        Location segments = root.resolve(OutputNames.SEGMENTS);
+        return files.isFile(annotations)
+                && files.isFile(segments)
+                && LabelDigests.of(files, annotations, segments, StepProgress.UNSHOWN)
+                        .together()
+                        .equals(digest);
     }
 
     private Map<String, VideoResult> byId(ArtifactRef outcomes) {
@@ -98,23 +114,23 @@ final class EarlierLabels {
                 .withDoubts(counts.info().doubts());
     }
 
-    /** Stages the label files. A kept video is assembled with its counts alone, and is not opened. */
-    DatasetResult assemble(
-            AssembleRequest request,
-            String labelledBy,
-            CollectionChanges changes,
-            OutputFolder output,
-            FrameNames all) {
-        if (!kept.isEmpty()) {
-            ArtifactRef none = JsonLines.store(store, List.of());
-            checked.standIn(video -> kept(video).map(one -> with(one, one, none, none)));
+    /**
+     * Stages the label files. A kept video is assembled with its counts alone, and is not opened.
+     *
+     * @param assembly writes the files to the staging folder, given the names of the frames
+     */
+    DatasetAssembly.Assembled assemble(Location staging, Function<FrameNames, DatasetAssembly.Assembled> assembly) {
+        FrameNames all = FrameNames.stored(store);
+        if (kept.isEmpty()) {
+            return assembly.apply(all);
         }
-        FrameNames names = video ->
-                kept.containsKey(video.source().videoId()) ? Collections.nCopies(video.frames(), "") : all.of(video);
-        DatasetResult staged = new DatasetAssembly(store, names)
-                .after(changes)
-                .process(request, labelledBy, output, checked, videos -> {});
-        return kept.isEmpty() ? staged : complete(request, changes, staged);
+        ArtifactRef none = JsonLines.store(store, List.of());
+        checked.standIn(video -> kept(video).map(one -> with(one, one, none, none)));
+        return complete(
+                staging,
+                assembly.apply(video -> kept.containsKey(video.source().videoId())
+                        ? Collections.nCopies(video.frames(), "")
+                        : all.of(video)));
     }
 
     private Optional<VideoResult> kept(VideoResult video) {
@@ -122,20 +138,20 @@ final class EarlierLabels {
     }
 
     /** Puts the kept videos into the files that were staged without them. */
-    private DatasetResult complete(AssembleRequest request, CollectionChanges changes, DatasetResult staged) {
+    private DatasetAssembly.Assembled complete(Location staging, DatasetAssembly.Assembled partial) {
+        DatasetResult staged = partial.result();
         Outcomes outcomes = new Outcomes(store);
         ArtifactRef corrected = outcomes.replace(staged.outcomes(), this::kept);
         List<String> ids = new ArrayList<>();
         outcomes.labelled(corrected).forEach(video -> ids.add(video.videoId()));
         MessageDigest digest = Sha256.begin();
-        Location staging = Location.of(request.output());
+
         Map<String, Long> tracks = splice(OutputNames.ANNOTATIONS, staging, ids, digest);
         splice(OutputNames.SEGMENTS, staging, ids, digest);
         String labels = Sha256.finish(digest);
-        RunManifest.of(request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
-                .with(changes, Map.of())
-                .write(store);
-        return staged.with(corrected, labels, staged.stats(), staged.classes().map(counts -> plus(counts, tracks)));
+        return new DatasetAssembly.Assembled(
+                staged.with(corrected, labels, staged.stats(), staged.classes().map(counts -> plus(counts, tracks))),
+                partial.manifest().withLabels(labels, List.of(partial.manifest().found(), corrected)));
     }
 
     private static ClassCounts plus(ClassCounts counts, Map<String, Long> more) {

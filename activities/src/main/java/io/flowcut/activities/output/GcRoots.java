@@ -1,0 +1,88 @@
+package io.flowcut.activities.output;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Garbage;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.workflows.ArtifactRef;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the labels of an output from the garbage collection. The root of an output is the manifest of its published labels, and moves only when others
+ * have been published. Until then those have a provisional root, so whenever a writer stops, the store has all that either version needs.
+ */
+public record GcRoots(ArtifactStore store) {
+    /** The labels that a job has assembled. A worker of 0.7.0 that publishes them finds their manifest by this root too. */
+    private static final String STAGED = "staged-";
+
+    /** The labels of the commit that is under way. */
+    private static final String COMMITTED = "next-";
+
+    /** @param ofTheJob the outcomes of the job's own videos, which it needs again if the output changes before it publishes */
+    public void keepStaged(RunManifest manifest, ArtifactRef ofTheJob) {
+        ObjectNode root = Json.COMPACT.valueToTree(manifest);
+        store.keep(STAGED + manifest.id(), Json.bytes(root.putPOJO("ofTheJob", ofTheJob)));
+    }
+
+    /** For a job that will not publish. */
+    public void forgetStaged(Location output) {
+        new Garbage(store).forget(STAGED + RunManifest.id(output.uri()));
+    }
+
+    /**
+     * Called just before a commit.
+     *
+     * @param base the labels that it replaces. A process with another store may have finished their commit, so that they still have this provisional root
+     */
+    public void keepCommitted(RunManifest manifest, Optional<RunManifest> base) {
+        base.filter(published -> isRootOf(COMMITTED + manifest.id(), published))
+                .ifPresent(published -> published.write(store));
+        store.keep(COMMITTED + manifest.id(), manifest.json());
+    }
+
+    /** Called after that commit. A job's staged labels keep their root, unless these are they. */
+    public void moveToCommitted(RunManifest published) {
+        published.write(store);
+        Garbage garbage = new Garbage(store);
+        store.together(() -> garbage.forget(COMMITTED + published.id()), () -> {
+            if (isRootOf(STAGED + published.id(), published)) {
+                garbage.forget(STAGED + published.id());
+            }
+        });
+    }
+
+    /** Whether published labels still have a provisional root. */
+    public boolean lagBehind(RunManifest published) {
+        return !provisional(published).isEmpty();
+    }
+
+    /** Makes published labels the root of their output, if this store has a provisional root of them. */
+    public void moveTo(RunManifest published) {
+        List<String> provisional = provisional(published);
+        if (!provisional.isEmpty()) {
+            published.write(store);
+            provisional.forEach(new Garbage(store)::forget);
+        }
+    }
+
+    private List<String> provisional(RunManifest published) {
+        return Stream.of(STAGED + published.id(), COMMITTED + published.id())
+                .filter(id -> isRootOf(id, published))
+                .toList();
+    }
+
+    private boolean isRootOf(String id, RunManifest labels) {
+        return store.kept(id)
+                .flatMap(content -> RunManifest.read(id, content))
+                .filter(kept -> kept.finished().equals(labels.finished()))
+                .isPresent();
+    }
+
+    /** @param id the name of a manifest in the store */
+    public static boolean isProvisional(String id) {
+        return id.startsWith(STAGED) || id.startsWith(COMMITTED);
+    }
+}

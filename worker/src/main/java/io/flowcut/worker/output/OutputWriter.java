@@ -1,0 +1,195 @@
+package io.flowcut.worker.output;
+
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.corrections.CorrectionState;
+import io.flowcut.activities.output.GcRoots;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One writer's turn in an output folder. Until it is closed, no other writer on any machine commits there. */
+public final class OutputWriter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OutputWriter.class);
+
+    private final Output output;
+    private final FileSystem files;
+    private final Location root;
+    private final GcRoots roots;
+    private final Journal journal;
+    private final StepProgress progress;
+    private final Runnable unlock;
+    private final List<Staging> temporary = new ArrayList<>();
+
+    /**
+     * A version of the output that is staged with its run.json.
+     *
+     * @param manifest empty where the store does not know what the labels were made from
+     * @param ownFiles as in {@link Commit}, without the manifest
+     */
+    record Next(Staging staging, Commit.Masks masks, Optional<RunManifest> manifest, Map<String, String> ownFiles) {}
+
+    private OutputWriter(Output output, Journal journal, StepProgress progress, Runnable unlock) {
+        this.output = output;
+        this.journal = journal;
+        this.progress = progress;
+        this.unlock = unlock;
+        files = output.storage().files();
+        root = output.root();
+        roots = new GcRoots(output.storage().artifacts());
+    }
+
+    /**
+     * Begins the turn of a caller that holds the lock of the folder, and finishes what a dead writer has left.
+     *
+     * @param owner whether the caller is the job that owns the folder
+     */
+    static OutputWriter begin(Output output, boolean owner, StepProgress progress, Runnable unlock) {
+        Journal journal = new Journal(output.storage().files(), output.root(), nameOfLock(output), owner);
+        OutputWriter writer = new OutputWriter(output, journal, progress, unlock);
+        try {
+            writer.recover();
+            return writer;
+        } catch (RuntimeException | Error e) {
+            writer.close();
+            throw e;
+        }
+    }
+
+    /** The lock of an output in S3 lies beside the scratch folder, of which a machine may have several. */
+    private static String nameOfLock(Output output) {
+        Claim.Holder process = Claim.Holder.THIS;
+        String machine = process.machine().isEmpty() ? process.host() : process.machine();
+        return Sha256.of(machine + " " + (output.root().path().isPresent() ? "" : output.localFolder()));
+    }
+
+    private void recover() {
+        journal.commit().ifPresent(commit -> carryOut(commit, this::moveRoot));
+        journal.released().ifPresent(labels -> {
+            try {
+                // Nobody has seen which labels it removes, and the next job replaces its run.json.
+                new Publication(this, labels)
+                        .finishReleased().stream()
+                                .flatMap(summary -> summary.otherWarnings().stream())
+                                .forEach(warning -> LOG.warn("{}: of a killed job: {}", root, warning));
+                journal.carriedOut();
+            } catch (FlowCutException e) {
+                if (journal.commit().isPresent()) {
+                    throw e;
+                }
+                LOG.warn("{}: the labels of a killed job cannot be put in their place: {}", root, e.getMessage());
+            }
+        });
+    }
+
+    Output output() {
+        return output;
+    }
+
+    StepProgress progress() {
+        return progress;
+    }
+
+    /** The present version, which stays current until this writer commits. */
+    public OutputSnapshot snapshot() {
+        return output.snapshot();
+    }
+
+    /** An empty folder for the next version, which goes at the end of this turn. So do those that killed writers have left. */
+    Staging stage() {
+        if (temporary.isEmpty()) {
+            files.list(root.resolve(OutputNames.STAGING), left -> {
+                if (Staging.isTemporary(left.location())) {
+                    files.deleteAll(left.location());
+                }
+            });
+        }
+        Staging staging = Staging.temporary(files, root);
+        temporary.add(staging);
+        return staging;
+    }
+
+    /**
+     * Makes a staged version the present one. Entering it in the journal decides that. Then its files move, and last the root of the garbage collection.
+     *
+     * @throws FlowCutException of type Storage when the base is no longer the present version; nothing changes then
+     */
+    void commit(OutputSnapshot base, Next next) {
+        if (!base.isCurrent()) {
+            throw FlowCutException.storage(
+                    root, "its labels have changed meanwhile, so nothing was written; try again", null);
+        }
+        Map<String, String> ownFiles = new TreeMap<>(next.ownFiles());
+        next.manifest().ifPresent(manifest -> ownFiles.put(OutputNames.RUN, Json.text(manifest)));
+        // The manifest of a copy is that of its original, whose root must stay.
+        Optional<RunManifest> own = next.manifest().filter(manifest -> manifest.isOf(root));
+        own.ifPresent(manifest -> roots.keepCommitted(manifest, base.manifest()));
+        Commit commit = new Commit(
+                next.staging().place().name(),
+                next.masks().replaced(),
+                next.masks().outdated(),
+                ownFiles);
+        temporary.remove(next.staging());
+        journal.enter(commit);
+        carryOut(commit, () -> own.ifPresent(roots::moveToCommitted));
+    }
+
+    private void carryOut(Commit commit, Runnable moveRoot) {
+        boolean moved = commit.carryOut(files, root, progress, journal::requireHeld);
+        moveRoot.run();
+        journal.carriedOut();
+        // Otherwise a later job may be using the same folder by now.
+        if (moved) {
+            new Staging(files, root, root.resolve(OutputNames.STAGING).resolve(commit.staging())).delete();
+        }
+    }
+
+    /** Moves the root of the garbage collection to the published labels, where their writer could not. */
+    void moveRoot() {
+        RunManifest.beside(files, root)
+                .filter(published -> published.isOf(root))
+                .ifPresent(roots::moveTo);
+    }
+
+    /** Removes what a job has staged, and lets the garbage collection have its artifacts. */
+    void discard(Location staging) {
+        new Staging(files, root, staging).discard();
+        roots.forgetStaged(root);
+    }
+
+    /**
+     * Called before a correction is stored. Releases up to 0.7.0 did not record which corrections their labels have, so after a kill nobody could tell that
+     * these lack the new one.
+     */
+    public void recordCorrections(OutputSnapshot present) {
+        if (present.writtenWith().isEmpty() && !present.lacksCorrections() && present.isCurrent()) {
+            present.manifest().ifPresent(manifest -> {
+                RunManifest recorded = manifest.withLabels(present.digest(), manifest.references())
+                        .withCorrections(CorrectionState.read(files, root).files());
+                files.write(root.resolve(OutputNames.RUN), out -> out.write(recorded.json()));
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        try (journal) {
+            temporary.forEach(Staging::delete);
+        } catch (FlowCutException e) {
+            LOG.warn("staged files stay until a later run: {}", e.getMessage());
+        } finally {
+            unlock.run();
+        }
+    }
+}

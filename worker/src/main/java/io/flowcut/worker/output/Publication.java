@@ -1,0 +1,328 @@
+package io.flowcut.worker.output;
+
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.corrections.CorrectionState;
+import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.JobAssembly;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.StagedAssembly;
+import io.flowcut.activities.output.StagedChanges;
+import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.activities.video.input.KnownVideos;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
+import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Commits the labels of a job, with their run.json and their report. After a failure at any point it can be done again. */
+public final class Publication {
+    private static final Logger LOG = LoggerFactory.getLogger(Publication.class);
+
+    private final OutputWriter writer;
+    private final Output output;
+    private final FileSystem files;
+    private final ArtifactStore store;
+    private final Location root;
+    private final StagedLabels labels;
+    private final DatasetRequest request;
+
+    Publication(OutputWriter writer, StagedLabels labels) {
+        this.writer = writer;
+        this.labels = labels;
+        output = writer.output();
+        files = output.storage().files();
+        store = output.storage().artifacts();
+        root = output.root();
+        request = labels.opened().request();
+    }
+
+    /**
+     * Publishes what a job has staged. Labels that a person has changed since the job read them are merged with the job's videos again, and nobody can change
+     * them meanwhile.
+     *
+     * @return run.json with its first video alone
+     */
+    public static RunSummary ofJob(Output output, StagedLabels labels, StepProgress progress) {
+        try (OutputWriter writer = output.writeAsOwner(progress)) {
+            return new Publication(writer, labels).publishStaged();
+        }
+    }
+
+    private Staging staging() {
+        return new Staging(
+                files,
+                root,
+                root.resolve(OutputNames.STAGING)
+                        .resolve(Location.of(request.output()).name()));
+    }
+
+    private RunSummary publishStaged() {
+        OutputSnapshot base = writer.snapshot();
+        Staging staging = staging();
+        Optional<StagedAssembly> assembly = StagedAssembly.find(files, staging.place());
+        if (staging.content().labelFile().isEmpty()
+                && base.findSummary()
+                        .filter(run ->
+                                areOf(labels, run.startedAt(), run.digests().dataset()))
+                        .isPresent()) {
+            // An earlier attempt has committed them, and its answer was lost.
+            staging.delete();
+            return SummaryReader.read(files, root).orElseThrow();
+        }
+        if (assembly.isPresent() && isStale(assembly.get(), base)) {
+            LOG.info("{} has changed since the job read it, so the labels are assembled again", root);
+            AssembleRequest again =
+                    new AssembleRequest(request.name(), assembly.get().ofTheJob(), request.config(), request.output());
+            assembly = Optional.of(
+                    new JobAssembly(store, FrameNames.stored(store), files, again, writer.progress()).stageOn(base));
+            staging.lookAgain();
+        } else if (assembly.isEmpty()
+                && staging.content().labelFile().isPresent()
+                && staging.content()
+                        .changes()
+                        .filter(changes -> !changes.base().equals(base.digest()))
+                        .isPresent()) {
+            // A worker of 0.7.0 has assembled them, and has not said from what. So the job begins again.
+            throw FlowCutException.lost(root, "its labels have changed while the job was adding to them", null);
+        }
+        return publish(base, staging, assembly);
+    }
+
+    private boolean isStale(StagedAssembly assembly, OutputSnapshot base) {
+        return !assembly.base().equals(base.version())
+                || !CorrectionState.read(files, root)
+                        .files()
+                        .equals(assembly.manifest().corrections());
+    }
+
+    /**
+     * Whether published labels are those of a job, with or without later corrections.
+     *
+     * @param startedAt as their run.json has it, like their digest
+     */
+    public static boolean areOf(StagedLabels job, String startedAt, String digest) {
+        Instant started = Instant.ofEpochMilli(job.opened().startedMillis()).truncatedTo(ChronoUnit.SECONDS);
+        Instant published = Instant.parse(startedAt);
+        return published.equals(started)
+                || (published.isAfter(started) && digest.equals(job.result().digest()));
+    }
+
+    /** Finishes by the journal of release 0.7.0, whose files may be moved in part. The result is empty where its job had not changed anything yet. */
+    Optional<RunSummary> finishReleased() {
+        OutputSnapshot base = writer.snapshot();
+        if (LabelRun.find(files, root)
+                .filter(run -> !run.digests().dataset().equals(labels.result().digest()))
+                .isPresent()) {
+            return Optional.empty();
+        }
+        Staging staging = staging();
+        return Optional.of(publish(base, staging, StagedAssembly.find(files, staging.place())));
+    }
+
+    private RunSummary publish(OutputSnapshot base, Staging staging, Optional<StagedAssembly> assembly) {
+        LabelDigests digests = staging.digests(writer.progress());
+        // An older worker may have assembled them after a newer one.
+        Optional<StagedAssembly> staged =
+                assembly.filter(one -> one.result().digest().equals(digests.together()));
+        DatasetResult result = staged.map(StagedAssembly::result)
+                .map(one ->
+                        one.with(one.outcomes(), one.digest(), labels.result().stats(), one.classes()))
+                .orElse(labels.result());
+        requireResult(digests, result);
+        RunManifest manifest = staged.map(StagedAssembly::manifest)
+                .or(() -> manifestInStore(result))
+                .orElseThrow(() -> FlowCutException.lost(root, "the store does not know the labels of the job", null));
+        List<Warning> ofArena = new KeptArena(files, root)
+                .stage(request.config(), new Outcomes(store).labelled(result.outcomes()), staging);
+        RunFacts facts = RunFacts.ofJob(labels.opened(), output.config(), Instant.now());
+        SummaryWriter.Labels next = new SummaryWriter.Labels(
+                result, Optional.of(manifest.with(manifest.changes().with(ofArena))), digests);
+        return commit(writer, base, staging, next, facts, marks(), SummaryWriter.Report.WRITTEN);
+    }
+
+    private void requireResult(LabelDigests digests, DatasetResult result) {
+        if (!digests.together().equals(result.digest())) {
+            String named =
+                    request.config().dataset().packed() ? "the packed labels" : "annotations.json and segments.json";
+            throw FlowCutException.storage(root, named + " are not those of this run; label again", null);
+        }
+    }
+
+    /** Workers up to 0.7.0 leave the manifest of the labels that they have assembled only in the store, and the first ones without a digest. */
+    private Optional<RunManifest> manifestInStore(DatasetResult result) {
+        Predicate<RunManifest> wroteThem = run -> run.digest().isEmpty()
+                ? run.corrected().sha256().equals(result.outcomes().sha256())
+                : run.digest().equals(result.digest());
+        return RunManifest.search(store, root, wroteThem).map(run -> run.withLabels(result.digest(), run.references()));
+    }
+
+    /** The files that say whose the folder is from now on. */
+    private Map<String, String> marks() {
+        OpenedLabels opened = labels.opened();
+        Map<String, String> marks = new HashMap<>();
+        marks.put(OutputNames.JOB, opened.job() + "\n");
+        marks.put(
+                OutputNames.JOB_ALIASES,
+                Stream.concat(Stream.of(opened.job()), opened.aliases().stream())
+                        .collect(Collectors.joining("\n", "", "\n")));
+        if (Location.of(request.output()).name().equals(StagingFolder.OF_A_STAGE)
+                && output.config().storage().uri().isBlank()
+                && !request.config().prompts().learn()) {
+            // Only the worker inside flowcut self-train gets a request without a shared store.
+            marks.put(OutputNames.STORE_ABOVE, "");
+        }
+        return marks;
+    }
+
+    /**
+     * Writes run.json and the report for a job that a command of 0.5.0 or earlier has submitted, whose workers wrote straight to the folder.
+     *
+     * @param ended when the job has ended
+     */
+    public static RunSummary inPlace(Output output, StagedLabels labels, Instant ended, StepProgress progress) {
+        try (OutputWriter writer = output.writeAsOwner(progress)) {
+            return new Publication(writer, labels).describe(writer.stage(), labels.result(), Optional.empty(), ended);
+        }
+    }
+
+    /**
+     * Copies the labels of a job from the folder that it wrote to, with the corrections that they have got since.
+     *
+     * @throws FlowCutException of type BadInput when that folder holds the labels of a later job
+     */
+    public static RunSummary copy(Output from, Output to, StagedLabels labels, Instant ended, StepProgress progress) {
+        OutputSnapshot source = from.snapshot();
+        Optional<LabelRun> summary = source.findSummary();
+        boolean own = summary.filter(
+                        run -> areOf(labels, run.startedAt(), run.digests().dataset()))
+                .isPresent();
+        if (!own
+                && summary.filter(run ->
+                                run.started().toEpochMilli() > labels.opened().startedMillis())
+                        .isPresent()) {
+            throw FlowCutException.badInput(from.root(), "holds the labels of a later job");
+        }
+        Optional<RunManifest> manifest =
+                source.manifest().filter(run -> own && run.digest().equals(source.digest()));
+        DatasetResult result = manifest.filter(
+                        run -> !run.digest().equals(labels.result().digest()))
+                .map(run -> DatasetAssembly.describe(from.storage().artifacts(), run, summary.map(LabelRun::classes)))
+                .orElse(labels.result());
+        try (OutputWriter writer = to.writeAsOwner(progress)) {
+            Staging staging = writer.stage();
+            staging.copyFrom(from.root(), progress);
+            return new Publication(writer, labels).describe(staging, result, manifest, ended);
+        }
+    }
+
+    private RunSummary describe(Staging staging, DatasetResult result, Optional<RunManifest> known, Instant ended) {
+        OutputSnapshot base = writer.snapshot();
+        LabelDigests digests = staging.digests(writer.progress());
+        requireResult(digests, result);
+        // A copy has no files of corrections, and must not be taken for labels whose corrections were deleted.
+        Optional<RunManifest> manifest = known.or(() -> manifestInStore(result)).map(run -> run.withCorrections(null));
+        RunFacts facts = RunFacts.ofJob(labels.opened(), output.config(), ended);
+        return commit(
+                writer,
+                base,
+                staging,
+                new SummaryWriter.Labels(result, manifest, digests),
+                facts,
+                Map.of(),
+                SummaryWriter.Report.WRITTEN);
+    }
+
+    /** Publishes labels that this process writes at once, without a report. */
+    public static RunSummary ofGenerated(
+            Output output, Function<String, DatasetAssembly.Assembled> writeTo, Supplier<RunFacts> facts) {
+        try (OutputWriter writer = output.write(Duration.ZERO)) {
+            OutputSnapshot base = writer.snapshot();
+            Staging staging = writer.stage();
+            DatasetAssembly.Assembled written = writeTo.apply(staging.place().uri());
+            SummaryWriter.Labels next = new SummaryWriter.Labels(
+                    written.result(), Optional.of(written.manifest()), staging.digests(writer.progress()));
+            return commit(writer, base, staging, next, facts.get(), Map.of(), SummaryWriter.Report.POSTPONED);
+        }
+    }
+
+    private static RunSummary commit(
+            OutputWriter writer,
+            OutputSnapshot base,
+            Staging staging,
+            SummaryWriter.Labels next,
+            RunFacts facts,
+            Map<String, String> marks,
+            SummaryWriter.Report report) {
+        Storage storage = writer.output().storage();
+        Iterable<VideoResult> videos =
+                new Outcomes(storage.artifacts()).labelled(next.result().outcomes());
+        Commit.Masks masks = masks(storage.files(), base, staging, videos);
+        staging.requireMasks(videos, masks, writer.progress());
+        RunSummary summary = new SummaryWriter(writer, facts, next).stage(staging, report);
+        writer.commit(base, new OutputWriter.Next(staging, masks, next.manifest(), marks));
+        return summary;
+    }
+
+    /** The folder {@code masks/} is replaced as a whole, unless some of it stays, or it also holds something of the user's own. */
+    private static Commit.Masks masks(
+            FileSystem files, OutputSnapshot base, Staging staging, Iterable<VideoResult> videos) {
+        if (!staging.content().has(OutputNames.ANNOTATIONS)) {
+            return Commit.Masks.ofVideos(List.of(), List.of());
+        }
+        Optional<List<String>> removed = staging.content().changes().flatMap(StagedChanges::removedMasks);
+        if (removed.isPresent()) {
+            return Commit.Masks.ofVideos(namesIn(files, staging.place()), removed.get());
+        }
+        Set<String> present = namesIn(files, staging.root());
+        Optional<Set<String>> ours = Optional.of(staging.root())
+                .filter(any -> !present.isEmpty())
+                .flatMap(root -> KnownVideos.read(files, root))
+                .map(known -> Sets.union(known.ids(), base.idsInTheFiles()));
+        if (ours.isEmpty() || ours.get().containsAll(present)) {
+            return Commit.Masks.ALL;
+        }
+        Set<String> now =
+                Streams.stream(videos).map(VideoResult::videoId).collect(Collectors.toCollection(TreeSet::new));
+        return Commit.Masks.ofVideos(now, Sets.difference(Sets.intersection(present, ours.get()), now));
+    }
+
+    private static Set<String> namesIn(FileSystem files, Location folder) {
+        Set<String> names = new TreeSet<>();
+        files.list(
+                folder.resolve(OutputNames.MASKS),
+                entry -> names.add(entry.location().name()));
+        return names;
+    }
+}

@@ -1,0 +1,226 @@
+package io.flowcut.worker.output;
+
+import com.google.common.collect.Sets;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.collection.ClassNumbers;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.CorrectionState;
+import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.EarlierBatches;
+import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.output.CollectionChanges;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.GcRoots;
+import io.flowcut.activities.output.KeptInputs;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.packed.PackedFolder;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Commits labels that a person has changed: it brings the stored corrections into them, and may remove videos. It reads no video but for the report. For one use. */
+public final class Revision {
+    private final OutputWriter writer;
+    private final Output output;
+    private final FileSystem files;
+    private final ArtifactStore store;
+    private final OutputSnapshot base;
+    private ArtifactRef found;
+    private int removedVideos;
+
+    /** The digests of the removed videos. Other views of the same files may have had their corrections. */
+    private final Set<String> removedContents = new HashSet<>();
+
+    private boolean reusesEntries;
+    private SummaryWriter.Report report = SummaryWriter.Report.WRITTEN;
+
+    /** @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing */
+    public Revision(OutputWriter writer) {
+        this.writer = writer;
+        output = writer.output();
+        files = output.storage().files();
+        store = output.storage().artifacts();
+        base = writer.snapshot();
+        found = base.found();
+    }
+
+    /**
+     * Leaves some videos out, and returns the number of those that are left. A removal that an earlier release has left half done is finished.
+     *
+     * @throws FlowCutException of type BadInput when the output lacks one of them, or would be left without any
+     */
+    public int remove(Set<String> ids) {
+        Set<String> unknown = new LinkedHashSet<>(ids);
+        unknown.removeAll(base.idsInTheFiles());
+        Outcomes outcomes = new Outcomes(store);
+        Outcomes.Writer rest = outcomes.writer(Optional.empty());
+        int position = 0;
+        int labelled = 0;
+        for (VideoOutcome outcome : (Iterable<VideoOutcome>) outcomes.from(0, found)::iterator) {
+            String id = outcome.result()
+                    .map(VideoResult::videoId)
+                    .orElseGet(() -> outcome.failure().orElseThrow().videoId());
+            unknown.remove(id);
+            if (ids.contains(id)) {
+                outcome.result()
+                        .ifPresent(video -> removedContents.add(video.info().digest()));
+            } else {
+                rest.put(new VideoOutcome(position++, outcome.result(), outcome.failure()));
+                labelled += outcome.result().isPresent() ? 1 : 0;
+            }
+        }
+        if (!unknown.isEmpty()) {
+            throw FlowCutException.badInput(
+                    output.root(), "has no video " + unknown.iterator().next() + "; its run.json lists the ids");
+        }
+        if (labelled == 0) {
+            throw FlowCutException.badInput(output.root(), "would be left without a video; delete the folder instead");
+        }
+        found = rest.flush();
+        removedVideos = ids.size();
+        return labelled;
+    }
+
+    /** For a caller that commits again and again: the videos whose corrections have not changed keep their entries in the label files. */
+    public Revision reusingEntries() {
+        reusesEntries = true;
+        return this;
+    }
+
+    /** Leaves the report as it is, since it takes longer than the labels. */
+    public Revision withoutReport() {
+        report = SummaryWriter.Report.POSTPONED;
+        return this;
+    }
+
+    public void commit() {
+        commit(Runnable::run);
+    }
+
+    /** @param around is given the step that replaces the published labels, and runs it */
+    public void commit(Consumer<Runnable> around) {
+        RunFacts facts = RunFacts.of(output, base);
+        // It is read first, so that an edit which is saved meanwhile counts as missing, and the next revision writes
+        // it.
+        CorrectionState corrections = CorrectionState.read(files, output.root());
+        CheckedTracks checked = new CheckedTracks(files, output.root().uri(), store, found);
+        Predicate<VideoResult> changed = changed(corrections, checked);
+        Staging staging = writer.stage();
+        List<String> withNewMasks =
+                facts.config().pipeline().dataset().packed() ? List.of() : stageMasks(staging, facts, checked, changed);
+        DatasetAssembly.Assembled assembled = assemble(staging, facts, checked, changed);
+        Iterable<VideoResult> videos =
+                new Outcomes(store).labelled(assembled.result().outcomes());
+        Set<String> outdated = base.idsInTheFiles();
+        videos.forEach(video -> outdated.remove(video.videoId()));
+        Commit.Masks masks = Commit.Masks.ofVideos(withNewMasks, outdated);
+        staging.requireMasks(videos, masks, writer.progress());
+        Optional<RunManifest> manifest = Optional.of(
+                assembled.manifest().withCorrections(corrections.after(checked).files()));
+        new SummaryWriter(
+                        writer,
+                        facts,
+                        new SummaryWriter.Labels(assembled.result(), manifest, staging.digests(writer.progress())))
+                .stage(staging, report);
+        around.accept(() -> writer.commit(base, new OutputWriter.Next(staging, masks, manifest, Map.of())));
+        if (removedVideos > 0) {
+            forgetLastJob();
+        }
+    }
+
+    /** The list of the last job's videos, their prompts and what a failed job has assembled would outlast the garbage collection. */
+    private void forgetLastJob() {
+        KeptInputs.keep(store, output.root().uri(), Map.of());
+        if (!files.isFolder(output.root().resolve(OutputNames.STAGING))) {
+            new GcRoots(store).forgetStaged(output.root());
+        }
+    }
+
+    /** Tells the videos whose published tracks may not be those of their present corrections. */
+    private Predicate<VideoResult> changed(CorrectionState now, CheckedTracks checked) {
+        Optional<CorrectionState> before = base.writtenWith();
+        if (before.isEmpty()) {
+            return video -> checked.has(video.info());
+        }
+        if (now.hasLostAFileSince(before.get())) {
+            Set<String> published = base.masks();
+            return video -> checked.has(video.info()) || !published.contains(OutputSnapshot.masksOf(video));
+        }
+        Set<String> contents = Sets.union(checked.videosOf(now.changedSince(before.get())), removedContents);
+        return video -> contents.contains(video.info().digest());
+    }
+
+    /** Returns the ids of the videos whose PNGs were staged. */
+    private List<String> stageMasks(
+            Staging staging, RunFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
+        Location root = output.root();
+        // In S3, to fetch a mask takes longer than to compress it.
+        Function<String, Optional<byte[]>> earlierMask =
+                name -> root.path().flatMap(local -> files.read(root.resolve(name)));
+        MaskExport export = new MaskExport(store, FrameNames.stored(store));
+        OutputFolder folder = new OutputFolder(files, staging.place().uri());
+        List<String> staged = new ArrayList<>();
+        for (VideoResult video : new Outcomes(store).labelled(found)) {
+            if (changed.test(video)) {
+                export.process(
+                        checked.apply(video, facts.config().pipeline().matching()), folder, earlierMask, frames -> {});
+                staged.add(video.videoId());
+            }
+        }
+        return staged;
+    }
+
+    private DatasetAssembly.Assembled assemble(
+            Staging staging, RunFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
+        PipelineConfig pipeline = facts.config().pipeline();
+        AssembleRequest request = new AssembleRequest(
+                facts.name(), found, pipeline, staging.place().uri());
+        OutputFolder folder = new OutputFolder(files, request.output());
+        CollectionChanges changes = base.manifest()
+                .map(RunManifest::changes)
+                .orElse(CollectionChanges.NONE)
+                .afterRemoving(removedVideos);
+        ClassNumbers numbers = new ClassNumbers(
+                base.classes(),
+                changes.appended() == null ? ClassNumbers.Change.EDIT : ClassNumbers.Change.OF_A_COLLECTION);
+        EarlierBatches batches = pipeline.dataset().packed()
+                ? EarlierBatches.of(new PackedFolder(files, output.root()), base.manifest())
+                : EarlierBatches.NONE;
+        Function<FrameNames, DatasetAssembly.Assembled> assembly = names -> new DatasetAssembly(store, names)
+                .reusing(batches)
+                .after(changes)
+                .numbering(numbers)
+                .process(request, facts.labelledBy(), folder, checked, entries -> {});
+        if (pipeline.dataset().packed() || !reusesEntries) {
+            return assembly.apply(FrameNames.stored(store));
+        }
+        // These warnings come from writing the entries of their videos.
+        Set<String> warned = base.summary().warningDetails().stream()
+                .filter(warning -> warning.is(Warning.DIVIDED_TRACKS) || warning.is(Warning.HIDDEN_TRACKS))
+                .flatMap(warning -> warning.videos().stream())
+                .collect(Collectors.toSet());
+        return new EarlierLabels(output, base, found, checked, changed.or(video -> warned.contains(video.videoId())))
+                .assemble(staging.place(), assembly);
+    }
+}

@@ -1,0 +1,51 @@
+package io.flowcut.worker.output;
+
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.method.Provenance;
+import io.flowcut.activities.output.LabelRun;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import java.time.Instant;
+
+/**
+ * What run.json says of the last job beyond its labels.
+ *
+ * @param config the settings of the job, beside those of the process that writes the file
+ * @param promptsPath {@code prompts.path} as an absolute path
+ * @param duplicateRows the rows of its lists that repeat an earlier one
+ */
+public record RunFacts(
+        String name,
+        FlowCutConfig config,
+        Provenance labelledBy,
+        String promptsPath,
+        int duplicateRows,
+        Instant started,
+        Instant ended) {
+    /** @param process how this process works */
+    static RunFacts ofJob(OpenedLabels job, FlowCutConfig process, Instant ended) {
+        DatasetRequest request = job.request();
+        return new RunFacts(
+                request.name(),
+                process.with(request.config()),
+                Provenance.of(request.config()),
+                request.promptsPath(),
+                request.duplicateRows(),
+                Instant.ofEpochMilli(job.startedMillis()),
+                ended);
+    }
+
+    /** The facts that the run.json of some labels has. */
+    static RunFacts of(Output output, OutputSnapshot labels) {
+        LabelRun run = labels.summary();
+        return new RunFacts(
+                run.name(),
+                output.settingsOf(labels),
+                run.labelledBy(),
+                run.promptsPath(),
+                run.duplicateRows(),
+                run.started(),
+                run.started().plusMillis(Math.round(1000 * run.seconds())));
+    }
+}

@@ -1,0 +1,104 @@
+package io.flowcut.worker.output;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.report.DoubtRanking;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.GpuUse;
+import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads run.json with its first video alone, since that of a large job does not fit into memory. */
+public final class SummaryReader {
+    private SummaryReader() {}
+
+    /** @return empty where the folder has none */
+    public static Optional<RunSummary> read(FileSystem files, Location folder) {
+        Location file = folder.resolve(OutputNames.SUMMARY);
+        return files.open(file).map(opened -> {
+            try (InputStream in = opened;
+                    JsonParser parser = Json.COMPACT.createParser(in)) {
+                ObjectNode summary = Json.COMPACT.createObjectNode();
+                parser.nextToken();
+                for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+                    boolean list = parser.nextToken() == JsonToken.START_ARRAY;
+                    summary.set(field, list && field.equals("videos") ? first(parser) : parser.readValueAsTree());
+                }
+                return Json.COMPACT.treeToValue(summary, RunSummary.class);
+            } catch (IOException e) {
+                throw FlowCutException.badInput(file, "not that of flowcut label: " + e.getMessage());
+            }
+        });
+    }
+
+    /**
+     * What a job has made, after later jobs have added to its output and replaced its run.json.
+     *
+     * @param present the run.json of the last job
+     * @param result what the job has answered
+     */
+    public static RunSummary ofEarlierJob(RunSummary present, StagedLabels labels, LabelResult result, Instant ended) {
+        RunFacts job = RunFacts.ofJob(labels.opened(), FlowCutConfig.DEFAULT, ended);
+        List<RunSummary.Step> steps = SummaryWriter.steps(labels.result().stats());
+        double seconds = Duration.between(job.started(), ended).toMillis() / 1e3;
+        long frames = steps.stream()
+                .mapToLong(step -> step.computed() + step.reused())
+                .max()
+                .orElse(0);
+        return new RunSummary(
+                present.formatVersion(),
+                job.name(),
+                result.state(),
+                job.labelledBy().toString(),
+                present.versions(),
+                job.started().truncatedTo(ChronoUnit.SECONDS).toString(),
+                seconds,
+                frames / Math.max(seconds, 1e-3),
+                result.counts(),
+                /* appended= */ null,
+                labels.result().classes().orElse(null),
+                /* prompts= */ null,
+                job.promptsPath(),
+                /* estimate= */ null,
+                new RunSummary.Digests("", "", "", labels.result().digest()),
+                List.of(),
+                steps,
+                GpuUse.of(labels.result().stats(), job.config().pipeline()),
+                result.warnings(),
+                /* warningDetails= */ null,
+                DoubtRanking.NONE,
+                result.failures(),
+                job.duplicateRows(),
+                List.of(),
+                Map.of());
+    }
+
+    private static JsonNode first(JsonParser list) throws IOException {
+        ArrayNode first = Json.COMPACT.createArrayNode();
+        while (list.nextToken() == JsonToken.START_OBJECT) {
+            if (first.isEmpty()) {
+                first.add(list.<JsonNode>readValueAsTree());
+            } else {
+                list.skipChildren();
+            }
+        }
+        return first;
+    }
+}
