@@ -137,6 +137,8 @@ record DatasetCard(
                     .forEach((labels, estimate) ->
                             text.append("- " + escaped(Location.of(labels).name()) + ": " + estimate.text() + "\n"));
         }
+        text.append("\n## What made the labels\n\n");
+        labelledBy.forEach(method -> text.append("- " + code(method.toString()) + "\n"));
         text.append("\n## How it was selected\n\n");
         text.append(
                 evidence.isEmpty()
@@ -235,6 +237,11 @@ record DatasetCard(
     }
 
     /** A backslash keeps any punctuation from being read as Markdown or HTML. */
+    /** A code span keeps a digest and versions as they are, for whoever searches the file. */
+    private static String code(String text) {
+        return "`" + text.replaceAll("[`\\p{Cc}]", " ") + "`";
+    }
+
     private static String escaped(String text) {
         return text.replaceAll("\\p{Punct}", "\\\\$0");
     }

@@ -2,6 +2,7 @@ package io.flowcut.activities.models;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
+import java.util.Optional;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.detector.GraphDetector;
 import io.flowcut.activities.models.detr.Detr;
@@ -28,7 +29,6 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The registry of architectures. A new one is a folder beside this class, and a line here. */
@@ -91,6 +91,9 @@ public final class Architectures {
 
     /** The architecture of a model: weights name it in their config.json, and for a graph it follows from its kind. */
     public static Architecture<?> of(ModelFolder folder) {
+        if (folder.engine() == ModelFolder.Engine.PYTHON) {
+            throw missingModel(folder.path(), "a detector in Python, which runs only in a job that names its digest");
+        }
         boolean graph = folder.engine() != ModelFolder.Engine.WEIGHTS;
         List<Architecture<?>> possible;
         try {
@@ -116,15 +119,14 @@ public final class Architectures {
      */
     public static Architecture<?> of(Path config) {
         String type = TransformersConfig.type(TransformersConfig.read(config));
-        List<String> known = new ArrayList<>();
-        for (Architecture<?> one : ALL) {
-            if (one.hub().types().contains(type)) {
-                return one;
-            }
-            known.addAll(one.hub().types());
-        }
-        throw FlowCutException.badInput(
+        List<String> known = ALL.stream().flatMap(one -> one.hub().types().stream()).toList();
+        return ofType(type).orElseThrow(() -> FlowCutException.badInput(
                 config,
-                "the network is " + type + ", which FlowCut does not know; it knows " + String.join(", ", known));
+                "the network is " + type + ", which FlowCut does not know; it knows " + String.join(", ", known)));
+    }
+
+    /** The architecture of a model_type in a config.json of the hub, if FlowCut computes it by itself. */
+    public static Optional<Architecture<?>> ofType(String type) {
+        return ALL.stream().filter(one -> one.hub().types().contains(type)).findFirst();
     }
 }

@@ -49,6 +49,9 @@ public record KeyFrameSegmenter(
     /** The score of a box that a person gave; a carried one has less. */
     public static final double GIVEN_BOX = 0.9;
 
+    /** What makes the masks of boxes, unless the settings name another SAM. */
+    public static final String DEFAULT_SAM = "sam2.1-hiera-tiny";
+
     /** To be raised whenever the same detections and frames give other masks or embeddings. */
     private static final int VERSION = 1;
 
@@ -58,7 +61,6 @@ public record KeyFrameSegmenter(
     private static final double CARRIED_MARGIN = 0.15;
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
-    private static final String DEFAULT_SAM = "sam2.1-hiera-tiny";
 
     /** A SAM is looked for at its first use, since flowcut plan describes steps whose models are not there yet. */
     static Supplier<ModelFolder> lazily(ModelRuntime runtime, String sam) {

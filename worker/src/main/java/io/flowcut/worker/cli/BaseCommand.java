@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.config.PythonPinning;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.mlflow.ModelVersion;
@@ -113,10 +114,11 @@ abstract class BaseCommand implements Callable<Integer> {
     /** The same for a configuration that is loaded already. */
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
-        return UnknownClasses.cover(
-                ModelPaths.resolve(
-                        registry.forLabelling(given, model -> fetch(registry, model, store.apply(given.storage())))),
-                this::note);
+        // This comes first, so that no code is run which the registry has sent.
+        FlowCutConfig allowed = PythonPinning.allowNamed(given);
+        FlowCutConfig fetched =
+                registry.forLabelling(allowed, model -> fetch(registry, model, store.apply(given.storage())));
+        return UnknownClasses.cover(ModelPaths.resolve(fetched), this::note);
     }
 
     /** The same for the model that a training starts from. */

@@ -43,6 +43,7 @@ import picocli.CommandLine.Option;
             "  flowcut label gate.mp4 --out out/gate --start 1:30 --end 2:00 --ignore 0,0,320,40 --preview",
             "  flowcut label videos/ --out out/named --classes person,car,dog",
             "  flowcut label videos/ --out out/street --detector detr-resnet-50 --classes person,car",
+            "  flowcut label videos/ --out out/yard --detector model.py --classes forklift,pallet",
             "  flowcut label videos/ --out out/learned --learn-from first-frames/",
             "  flowcut label videos/ --out out/masks --prompts boxes/",
             "  flowcut label frames/ --out out/frames --set instances.movingOnly=true",

@@ -1,5 +1,8 @@
 package io.flowcut.worker.cli;
 
+import java.util.stream.IntStream;
+import ch.qos.logback.core.read.CyclicBufferAppender;
+import io.flowcut.activities.models.python.ModelOutput;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -29,6 +32,9 @@ final class Logging {
     private static final String BRIEF = "flowcut: %msg%n%nopex";
     private static final String CONSOLE = "console";
 
+    /** Holds the last lines that a model in Python has printed until there is a log file. A command loads its model before it touches the output folder. */
+    private static final String EARLY_LINES = "early lines";
+
     /** The HTTP library inside MLflow's client. A level lasts only as long as somebody holds its logger. */
     private static final java.util.logging.Logger MLFLOW_HTTP =
             java.util.logging.Logger.getLogger("org.mlflow_project");
@@ -43,6 +49,11 @@ final class Logging {
         Logger ours = CONTEXT.getLogger(OURS);
         ours.setLevel(debug ? Level.DEBUG : Level.INFO);
         (debug ? ROOT : ours).addAppender(debug ? console(PATTERN) : warnings(BRIEF));
+        CyclicBufferAppender<ILoggingEvent> early = new CyclicBufferAppender<>();
+        early.setName(EARLY_LINES);
+        early.setContext(CONTEXT);
+        early.start();
+        CONTEXT.getLogger(ModelOutput.LOGGER).addAppender(early);
         // It warns that it has no CUDA on every machine without a GPU; Devices says so where it matters.
         CONTEXT.getLogger("ai.djl.onnxruntime.engine.OrtEngine").setLevel(debug ? Level.INFO : Level.ERROR);
         // gRPC logs through java.util.logging, whose console handler would write around all this.
@@ -68,11 +79,13 @@ final class Logging {
                 (thread, thrown) -> ROOT.error("the thread {} has failed", thread.getName(), thrown));
     }
 
-    /** A worker runs for weeks and prints no summary, so its text has times, and a line for each failed video. The other formats have both anyway. */
+    /** A worker runs for weeks and prints no summary, so its text has times, a line for each failed video, and what a model in Python prints. The other formats have these anyway. */
     static void forWorker(boolean debug) {
         if (!debug && !Terminal.jsonLog) {
             Terminal.timedLog = true;
-            ConsoleAppender<ILoggingEvent> console = warnings("%d{\"yyyy-MM-dd'T'HH:mm:ss'Z'\",UTC} " + BRIEF);
+            String timed = "%d{\"yyyy-MM-dd'T'HH:mm:ss'Z'\",UTC} " + BRIEF;
+            ConsoleAppender<ILoggingEvent> console = warnings(timed);
+            CONTEXT.getLogger(ModelOutput.LOGGER).addAppender(console(timed));
             CONTEXT.getLogger(OURS).detachAppender(CONSOLE);
             CONTEXT.getLogger(OURS).addAppender(console);
             CONTEXT.getLogger(Labelling.FAILED_VIDEOS).addAppender(console);
@@ -97,6 +110,11 @@ final class Logging {
         appender.setAppend(debug);
         start(appender, PATTERN);
         ROOT.addAppender(appender);
+        Logger python = CONTEXT.getLogger(ModelOutput.LOGGER);
+        if (python.getAppender(EARLY_LINES) instanceof CyclicBufferAppender<ILoggingEvent> early) {
+            python.detachAppender(early);
+            IntStream.range(0, early.getLength()).mapToObj(early::get).forEach(appender::doAppend);
+        }
     }
 
     private static void start(OutputStreamAppender<ILoggingEvent> appender, String pattern) {

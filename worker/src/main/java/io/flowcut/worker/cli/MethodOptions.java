@@ -15,9 +15,9 @@ final class MethodOptions {
             names = "--detector",
             paramLabel = "MODEL",
             description =
-                    "Label every object that a detector knows, moving or not: a pretrained one such as detr-resnet-50, or"
-                            + " a model that flowcut train wrote. --classes chooses among its classes. Detectors learn from human"
-                            + " annotation.")
+                    "Label every object that a detector knows, moving or not: a pretrained one such as detr-resnet-50,"
+                            + " a Python file or a folder with model.py, or a model that flowcut train wrote. --classes chooses among its"
+                            + " classes, or gives it the words to look for. Detectors learn from human annotation.")
     private Optional<String> detector = Optional.empty();
 
     @Option(
@@ -121,10 +121,10 @@ final class MethodOptions {
         return settings;
     }
 
-    /** A model's folder by a path that other workers understand as well. */
+    /** A model's file or folder by a path that other workers understand as well. */
     static String forAllWorkers(String model) {
         boolean folder = !model.contains(":")
-                && (model.contains("/") || Files.isDirectory(Path.of(model)) || model.equals(ModelDescription.GRAPH));
+                && (model.contains("/") || Files.isDirectory(Path.of(model)) || model.equals(ModelDescription.GRAPH) || (model.endsWith(".py") && Files.exists(Path.of(model))));
         return folder ? Path.of(model).toAbsolutePath().normalize().toString() : model;
     }
 

@@ -23,10 +23,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Add a model to the cache: from the Hugging Face hub, a model folder, a TorchScript .pt or an .onnx file.",
+            "Add a model to the cache: from the Hugging Face hub, a model folder, or a .py, .pt or .onnx file.",
             "",
             "The model is tested first: on the sample inputs and outputs that come with it, if any, and then on"
                     + " generated images, as flowcut label will use it. A model that fails is not added.",
+            "",
+            "Detectors of transformers and checkpoints of Ultralytics run in Python, with their libraries, which you install"
+                    + " (docs/detectors.md). A .py file or a checkpoint of Ultralytics is code, so add only those that you trust.",
             "",
             "A download needs a SHA-256, from --sha256 or from the model's card.json. Downloads from the hub use"
                     + " its own cache and variables: HF_HOME, HF_TOKEN, HF_ENDPOINT, HF_HUB_OFFLINE."
@@ -36,6 +39,9 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  flowcut models add facebook/dinov2-small",
             "  flowcut models add facebook/detr-resnet-50",
+            "  flowcut models add google/owlv2-base-patch16-ensemble",
+            "  flowcut models add model.py --name forklifts",
+            "  flowcut models add yolo11n-seg.pt",
             "  flowcut models add yolo11n-seg.onnx",
             "  flowcut models add exported/raft-large",
             "  flowcut models add vits8.onnx --name dino-vits8 --sha256 DIGEST",
@@ -106,7 +112,7 @@ final class ModelsAddCommand extends BaseCommand {
 
     private void print(Added added) {
         ModelCard about = added.card();
-        String facts = about.kind().word() + ", " + about.precision().word();
+        String facts = about.kind().word() + ", " + (about.precision() == ModelCard.Precision.UNKNOWN ? "in Python" : about.precision().word());
         String digest = about.sha256().orElse("unknown");
         printf("%s %s: %s, SHA-256 %s%n", added.replaced() ? "replaced" : "added", about.name(), facts, digest);
         ModelsCommand.print(terminal(), about.name(), added.comparisons(), added.finding());

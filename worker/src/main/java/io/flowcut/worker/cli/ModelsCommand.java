@@ -1,5 +1,7 @@
 package io.flowcut.worker.cli;
 
+import java.nio.file.Path;
+import java.util.Collection;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Finding;
@@ -65,7 +67,7 @@ final class ModelsCommand extends BaseCommand {
                             name,
                             card.kind().word(),
                             model.engine().djlName(),
-                            card.precision().word(),
+                            card.precision() == ModelCard.Precision.UNKNOWN ? "" : card.precision().word(),
                             megabytes(model),
                             model.digest().substring(0, SHORT_DIGEST),
                             card.origin().randomSeed().isPresent() ? "  random weights" : "",
@@ -79,8 +81,15 @@ final class ModelsCommand extends BaseCommand {
         }
 
         private static double megabytes(ModelFolder model) {
+            Collection<Path> files = model.engine() == ModelFolder.Engine.PYTHON
+                    ? model.pythonSource().files().values()
+                    : List.of(model.modelFile());
             try {
-                return Files.size(model.modelFile()) / 1e6;
+                long bytes = 0;
+                for (Path file : files) {
+                    bytes += Files.size(file);
+                }
+                return bytes / 1e6;
             } catch (IOException e) {
                 throw FlowCutException.missingModel(model.modelFile(), "cannot be read: " + e.getMessage(), e);
             }
@@ -164,7 +173,7 @@ final class ModelsCommand extends BaseCommand {
     /** Tries models where, and at the sizes at which, {@code label} will use them. */
     static ModelTrial trial(FlowCutConfig settings) {
         PipelineConfig pipeline = settings.pipeline();
-        return new ModelTrial(settings.models().device(), pipeline.flow(), pipeline.features());
+        return new ModelTrial(settings.models().device(), pipeline.flow(), pipeline.features(), settings.models().inPython().python());
     }
 
     /** A line on the golden pairs, if there are any, and one on the trial. */
@@ -209,6 +218,10 @@ final class ModelsCommand extends BaseCommand {
         }
         card.detector().ifPresent(detector -> {
             about.put("classes", detector.names());
+            detector.packages().ifPresent(packages -> {
+                about.put("takesWords", detector.takesWords());
+                about.put("packages", packages);
+            });
             about.put("masks", detector.masks());
             about.put("minScore", detector.minScore());
         });

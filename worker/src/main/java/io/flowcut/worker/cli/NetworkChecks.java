@@ -98,6 +98,9 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
                 if (model.card().kind() == ModelCard.Kind.TRAINING) {
                     return "not measured: these are weights to start a training from";
                 }
+                if (model.engine() == ModelFolder.Engine.PYTHON) {
+                    return "not measured: it " + ModelsCommand.trial(config).measure(model).text();
+                }
                 untested.remove(model.card().kind());
                 String line = compare(runtime -> benchmark.run(model, runtime));
                 return model.card().kind() == ModelCard.Kind.OUTLINE

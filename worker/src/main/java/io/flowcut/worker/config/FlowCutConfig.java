@@ -33,6 +33,10 @@ public record FlowCutConfig(
         return new FlowCutConfig(pipeline, assembly, training, other, models, worker, metrics, log);
     }
 
+    FlowCutConfig with(ModelsConfig other) {
+        return new FlowCutConfig(pipeline, assembly, training, storage, other, worker, metrics, log);
+    }
+
     public FlowCutConfig with(AssemblyConfig other) {
         return new FlowCutConfig(pipeline, other, training, storage, models, worker, metrics, log);
     }

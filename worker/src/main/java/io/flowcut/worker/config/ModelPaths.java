@@ -6,11 +6,17 @@ import io.flowcut.activities.models.trained.ModelDescription;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lets users name a trained model by one of its files, or by the output of its training. Workers of every release get its folder. */
+/** Turns the names that users give to models into what every worker understands. */
 public final class ModelPaths {
     private ModelPaths() {}
 
+    /** The settings with the folder of their trained model, or with the digest of their detector in Python. */
     public static FlowCutConfig resolve(FlowCutConfig given) {
+        return PythonPinning.pin(withTrainedFolder(given));
+    }
+
+    /** Users may name a trained model by one of its files, or by the output of its training. Workers of every release get its folder. */
+    private static FlowCutConfig withTrainedFolder(FlowCutConfig given) {
         String named = given.pipeline().prediction().model();
         if (!named.contains("/")) {
             return given;

@@ -1,5 +1,10 @@
 package io.flowcut.worker.config;
 
+import java.time.Duration;
+import java.util.Optional;
+import io.flowcut.activities.models.python.TestedModel;
+import io.flowcut.activities.models.python.PythonModels;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.base.natives.UserCache;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.workflows.config.Settings;
@@ -7,7 +12,11 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import java.nio.file.Path;
 
-/** Where the models of this machine lie, and how this process runs them. */
+/**
+ * Where the models of this machine lie, and how this process runs them.
+ *
+ * @param named the model in Python that the user of this command has named. It is no setting, so no request and no variable can give one
+ */
 @Section("models")
 public record ModelsConfig(
         @Setting("folder of the model cache; empty = flowcut/models in XDG_CACHE_HOME or ~/.cache")
@@ -20,8 +29,28 @@ public record ModelsConfig(
         String device,
 
         @Setting(value = "threads that one model may use; 0 = one per core", min = 0, max = 256)
-        int threads) {
-    public static final ModelsConfig DEFAULT = new ModelsConfig("", "auto", 0);
+        int threads,
+
+        @Setting("the Python that runs detectors in Python: a path, or a name on the PATH")
+        String python,
+
+        @Setting(
+                value = "seconds that a detector in Python may take to load, or for one batch, before it is restarted",
+                min = 1,
+                max = 600)
+        int pythonTimeout,
+
+        Optional<TestedModel> named) {
+    public static final ModelsConfig DEFAULT = new ModelsConfig("", "auto", 0, Interpreter.DEFAULT.executable(), (int) Interpreter.DEFAULT.timeout().toSeconds(), Optional.empty());
+
+    /** The models in Python that this process may run. */
+    public PythonModels inPython() {
+        return new PythonModels(new Interpreter(python, device, threads, Duration.ofSeconds(pythonTimeout)), open(), named);
+    }
+
+    ModelsConfig allowing(TestedModel model) {
+        return new ModelsConfig(cache, device, threads, python, pythonTimeout, Optional.of(model));
+    }
 
     /** The cache, with the default resolved on this machine. */
     public ModelCache open() {

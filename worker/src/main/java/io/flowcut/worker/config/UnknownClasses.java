@@ -32,7 +32,7 @@ public final class UnknownClasses {
         try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
                 AnyFiles files = new AnyFiles(given.storage().options(""))) {
             Networks networks = Networks.of(runtime, Architectures.TRAINABLE, files);
-            DetectorModel model = DetectorModel.find(detector.model(), runtime, networks.trained());
+            DetectorModel model = DetectorModel.find(detector, networks);
             List<String> known = model.card().names();
             Optional<String> unknown =
                     DetectorClasses.unknown(ClassFile.of(files, classes.names()), known, detector.name());

@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.worker.config.PythonCatalog;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -36,6 +37,7 @@ public final class ApplicationWorkers {
 
     /** Adds the workers to the factory, which does not poll yet. */
     public void addTo(WorkerFactory factory, Set<WorkerQueue> queues) {
+        PythonCatalog.announce(config, storage.files());
         readiness.workers().addTo(factory, config.worker(), queues, ServiceSetup.version(config.worker()), steps);
         readiness.started();
     }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
 import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.FrameWorkers;
@@ -97,7 +98,7 @@ public class StandardPipeline implements Pipeline {
         // A GPU that is asked for is looked for at once; auto waits for the first network.
         ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
         log("models: device " + models.device() + ", cache " + runtime.cache().root());
-        Networks networks = Networks.of(runtime, trainable(), storage.files());
+        Networks networks = Networks.of(runtime, trainable(), storage.files(), models.inPython());
         FrameWorkers workers = new FrameWorkers(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
         Function<ClassesConfig, Encoder> encoders = encoders(runtime);
@@ -135,6 +136,7 @@ public class StandardPipeline implements Pipeline {
                     workers.close();
                     decoders.close();
                     runtime.close();
+                    PythonModels.unloadUnused();
                 });
     }
 

@@ -1,5 +1,8 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.workflows.video.ChunkRequest;
+import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.activities.models.python.ModelNotHere;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.step.JobContext;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a process run only the steps that are for it, and runs each with the {@link JobContext} of its job. A worker refuses the steps of a job with another store, and a
- * command also those of any job but its own. A refused step is offered again and costs no attempt.
+ * command also those of any job but its own. Both refuse a step whose model in Python they lack. A refused step is offered again and costs no attempt.
  *
  * <p>A process that refuses steps always has a free slot, and would empty a queue of all that waits there. So it then rests from that queue: a command until its job has a step there that no
  * worker will take, and a worker for some seconds. A worker that has just had jobs of its own store does not rest, or one wrong job would hold up all of these.
@@ -48,6 +51,9 @@ final class StepGate extends WorkerInterceptorBase {
 
     /** They need no store, so any worker can end a job that no worker could do. */
     private static final Set<String> WITHOUT_STORE = Set.of(TrackJobActivities.CHECK, "DiscardLabels");
+
+    /** This step may yet find that its model is not here, so it counts as accepted only when it is done. */
+    private static final String DETECT = "DetectObjects";
 
     private final ArtifactStore store;
     private final Optional<OwnJob> own;
@@ -107,7 +113,15 @@ final class StepGate extends WorkerInterceptorBase {
                 }
                 Optional<JobContext> job = JobContexts.of(input.getHeader(), context.getWorkflowClient());
                 job.ifPresent(known -> requireStore(step, known));
-                return job.isPresent() ? job.get().during(() -> next.execute(input)) : next.execute(input);
+                try {
+                    ActivityOutput output = job.isPresent() ? job.get().during(() -> next.execute(input)) : next.execute(input);
+                    if (job.isPresent() && step.getActivityType().equals(DETECT)) {
+                        lastAccepted = Instant.now();
+                    }
+                    return output;
+                } catch (ApplicationFailure e) {
+                    throw e.getCause() instanceof ModelNotHere lack ? refuse(step, input.getArguments(), lack) : e;
+                }
             }
         };
     }
@@ -117,7 +131,9 @@ final class StepGate extends WorkerInterceptorBase {
             return;
         }
         if (hasStoreOf(job)) {
-            lastAccepted = Instant.now();
+            if (!step.getActivityType().equals(DETECT)) {
+                lastAccepted = Instant.now();
+            }
             return;
         }
         String ownStore = store.location().toString();
@@ -147,6 +163,18 @@ final class StepGate extends WorkerInterceptorBase {
         } catch (FlowCutException e) {
             throw ErrorType.toFailure(e);
         }
+    }
+
+    private ApplicationFailure refuse(ActivityInfo step, Object[] arguments, ModelNotHere lack) {
+        DetectorConfig detector = ((ChunkRequest) arguments[0]).config().detector();
+        String process = ManagementFactory.getRuntimeMXBean().getName();
+        if (warned.asMap().putIfAbsent(detector.sha256(), true) == null) {
+            LOG.warn("steps of job {} are left to other workers: {}", step.getWorkflowId(), lack.getMessage());
+        }
+        return refuse(
+                step,
+                "waits for a worker with the model " + detector.name() + " (SHA-256 " + detector.sha256()
+                        + "); the worker " + process + " cannot run it: " + lack.getMessage());
     }
 
     private ApplicationFailure refuse(ActivityInfo step, String waits) {

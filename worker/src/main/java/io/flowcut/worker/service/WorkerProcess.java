@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.worker.config.PythonCatalog;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.runtime.DeviceWatch;
@@ -59,6 +60,7 @@ public final class WorkerProcess implements AutoCloseable {
     }
 
     public void start() {
+        PythonCatalog.announce(config, storage.files());
         worker.start();
         readiness.started();
     }

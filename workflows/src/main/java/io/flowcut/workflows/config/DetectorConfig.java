@@ -1,15 +1,20 @@
 package io.flowcut.workflows.config;
 
+import java.util.Optional;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 
-/** A detector that finds every instance of its classes, moving or not. Detectors learn from human annotation. */
+/**
+ * A detector that finds every instance of its classes, moving or not. Detectors learn from human annotation.
+ *
+ * @param python present for a detector in Python; it is found out once, when the job is opened
+ */
 @Section("detector")
 public record DetectorConfig(
         @Setting(
-                value = "the detector, by its name in the model cache, such as detr-resnet-50; empty = none",
+                value = "the detector, by its name in the model cache, such as detr-resnet-50, or by its path; empty = none",
                 form = Settings.Form.MODEL_OR_EMPTY)
         String model,
 
@@ -32,9 +37,27 @@ public record DetectorConfig(
         @Setting("whether the default method adds the moving objects that the detector misses; it always does with"
                 + " outline.model and no class list")
         @Added
-        boolean withMotion)
+        boolean withMotion,
+
+        @Setting(
+                value = "the SHA-256 that a detector in Python must have; empty = the one that it has when the job begins",
+                form = Settings.Form.DIGEST_OR_EMPTY)
+        @Added
+        String sha256,
+
+        @Added Optional<PythonModel> python)
         implements Strict {
     public static final DetectorConfig DEFAULT = new DetectorConfig("", 0, 5, 1, false);
+
+    public DetectorConfig {
+        sha256 = sha256 == null ? "" : sha256;
+        python = python == null ? Optional.empty() : python;
+    }
+
+    /** For a detector that is not in Python. */
+    public DetectorConfig(String model, double minScore, double rate, int tiles, boolean withMotion) {
+        this(model, minScore, rate, tiles, withMotion, "", Optional.empty());
+    }
 
     /** Whether a detector finds the objects. */
     public boolean named() {

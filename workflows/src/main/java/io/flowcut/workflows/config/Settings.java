@@ -56,6 +56,7 @@ public final class Settings {
         ANY("(?s).*", ""),
         MODEL("[A-Za-z0-9][A-Za-z0-9._-]{0,99}|.*/.*", "a name or a path"),
         MODEL_OR_EMPTY("|" + MODEL.pattern, "a name, a path, or empty"),
+        DIGEST_OR_EMPTY("|[0-9a-f]{64}", "64 hexadecimal digits in lower case, or empty"),
         DEVICE("auto|cpu|gpu(:[0-9]{1,2})?", "auto, cpu, gpu, or gpu:N for the GPU of that number"),
         FEATURE_SIZE(
                 "auto|fit[1-9][0-9]{1,3}|[1-9][0-9]{1,3}x[1-9][0-9]{1,3}", "auto, or a size such as 480x848 or fit360"),

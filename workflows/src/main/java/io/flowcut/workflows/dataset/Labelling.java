@@ -208,6 +208,11 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
             latestFailures.removeFirst();
         }
         failedVideos += retryOf.isPresent() ? 0 : 1;
+        if (request.config().detector().python().isPresent()
+                && failed.errorType().equals(ErrorType.MISSING_MODEL.typeName())) {
+            // A model that does not load, or gives results of a wrong shape, would fail every other video too.
+            throw ApplicationFailure.newNonRetryableFailure(failed.message(), failed.errorType());
+        }
         int allowed = request.config().dataset().maxFailedVideos();
         if (failedVideos > allowed) {
             throw ApplicationFailure.newNonRetryableFailure(

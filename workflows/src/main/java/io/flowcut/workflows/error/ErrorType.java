@@ -22,6 +22,8 @@ public enum ErrorType {
     OUT_OF_MEMORY("OutOfMemory", true),
     /** A GPU failed or is gone; it may come back, and another host may have a sound one. */
     DEVICE("Device", true),
+    /** The process of a model in Python has ended or hangs; the next attempt starts another. */
+    MODEL_CRASHED("ModelCrashed", true),
     /** A stored object is gone or damaged; the step that made it has to run again, the reader alone cannot go on. */
     LOST_ARTIFACT("LostArtifact", false),
     /** The loss of a training is not finite, also with a smaller learning rate. */

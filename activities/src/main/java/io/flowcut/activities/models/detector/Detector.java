@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.detector;
 
+import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Network;
@@ -21,6 +22,11 @@ public interface Detector extends AutoCloseable {
     /** How many images {@link #detectAll} best gets. */
     default BatchSize batch() {
         return new BatchSize("images", 1);
+    }
+
+    /** How it has run, where only running shows that, such as the versions of a worker's packages. */
+    default List<ModelUse> ranAs() {
+        return List.of();
     }
 
     /** The batches of a detector's network: on a GPU up to the frames of a chunk, with as much memory for each as DETR takes. */

@@ -96,12 +96,9 @@ public final class GraphDetector implements Detector {
         } catch (Layout.Mismatch e) {
             return Finding.wrong(String.valueOf(e.getMessage()));
         }
-        List<String> names = card.names();
-        String first = String.join(", ", names.subList(0, Math.min(5, names.size())));
         Optional<String> assumption = layout.assumption(signature, classes.size());
         return Finding.right("has the layout of " + layout.name() + ", and gives " + (card.masks() ? "masks" : "boxes")
-                + " of " + names.size() + (names.size() == 1 ? " class: " : " classes: ") + first
-                + (names.size() > 5 ? ", ..." : "")
+                + " of " + card.summary()
                 + assumption.map(clause -> "; " + clause).orElse(""));
     }
 

@@ -34,6 +34,17 @@ public record Cuda(int gpus, Optional<String> obstacle) {
         return MACHINE.get();
     }
 
+    /** Whether the driver has a GPU for this process, even where the CUDA runtime is not installed. */
+    public static boolean driverShowsGpu() {
+        return hasDeviceFile(Path.of("/dev"))
+                ? library(DRIVER).filter(driver -> initialise(driver) == 0).isPresent()
+                : ofThisMachine().gpus() > 0;
+    }
+
+    private static int initialise(NativeLibrary driver) {
+        return driver.getFunction("cuInit").invokeInt(new Object[] {0});
+    }
+
     /** The devices in words. */
     public String describe() {
         return gpus == 0 ? "no CUDA device" : gpus == 1 ? "gpu:0 alone" : "gpu:0 to gpu:" + (gpus - 1);
@@ -76,7 +87,7 @@ public record Cuda(int gpus, Optional<String> obstacle) {
                     + " folder to LD_LIBRARY_PATH (on GKE: /usr/local/nvidia/lib64)";
             return hasDeviceFile ? Optional.of(missing) : Optional.empty();
         }
-        int status = driver.get().getFunction("cuInit").invokeInt(new Object[] {0});
+        int status = initialise(driver.get());
         if (status != 0) {
             return Optional.of("the NVIDIA driver fails with CUDA error " + status + "; check it with nvidia-smi")
                     .filter(any -> hasDeviceFile && status != NO_DEVICE);

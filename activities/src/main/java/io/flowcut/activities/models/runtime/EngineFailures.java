@@ -20,6 +20,7 @@ public final class EngineFailures {
             "can't allocate memory",
             "failed to allocate memory",
             "bad_alloc",
+            "resource_exhausted",
             "cudaerrormemoryallocation",
             "status_alloc_failed",
             "is smaller than requested bytes");
@@ -54,6 +55,11 @@ public final class EngineFailures {
             return Optional.of(ErrorType.OUT_OF_MEMORY);
         }
         return isOfDevice(thrown) ? Optional.of(ErrorType.DEVICE) : Optional.empty();
+    }
+
+    /** The same for a failure in another process, of which only the message is known. */
+    public static Optional<ErrorType> passing(String message) {
+        return passing(new IllegalStateException(message));
     }
 
     static boolean isOfDevice(Throwable thrown) {

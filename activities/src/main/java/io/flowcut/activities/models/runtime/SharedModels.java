@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Models of one kind that steps share. One that no step uses is closed when others need the memory, or after a while. A cache library
  * would evict without regard to users, and only after the next model is in memory. Thread-safe.
  */
-final class SharedModels implements AutoCloseable {
+public final class SharedModels implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedModels.class);
 
     private final int spare;
@@ -38,7 +38,7 @@ final class SharedModels implements AutoCloseable {
      * @param spare unused models that stay when another one is loaded
      * @param patience how long an unused model stays at most
      */
-    SharedModels(int spare, Duration patience) {
+    public SharedModels(int spare, Duration patience) {
         this.spare = spare;
         this.patience = patience;
     }
@@ -47,12 +47,10 @@ final class SharedModels implements AutoCloseable {
      * @param key follows the content of the model, and not its name
      * @param load called unless the model is there; always gives the same type for a key
      */
-    synchronized <M extends AutoCloseable> Lease<M> lease(Object key, Supplier<M> load) {
+    public synchronized <M extends AutoCloseable> Lease<M> lease(Object key, Supplier<M> load) {
         Shared known = models.remove(key);
         if (known == null) {
-            List<Object> unused =
-                    List.copyOf(Maps.filterValues(models, one -> one.users == 0).keySet());
-            unused.subList(0, Math.max(0, unused.size() - spare)).forEach(this::unload);
+            unloadUnused(spare);
         }
         Shared shared = known != null ? known : new Shared(load.get());
         models.put(key, shared);
@@ -61,6 +59,12 @@ final class SharedModels implements AutoCloseable {
         @SuppressWarnings("unchecked") // A key has one type.
         M model = (M) shared.model;
         return new Lease<>(model, () -> release(key, shared));
+    }
+
+    /** Closes the models that no step uses, except for so many that were asked for last. */
+    public synchronized void unloadUnused(int kept) {
+        List<Object> unused = List.copyOf(Maps.filterValues(models, one -> one.users == 0).keySet());
+        unused.subList(0, Math.max(0, unused.size() - kept)).forEach(this::unload);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for it, and unload reports its own failures.

@@ -78,6 +78,8 @@ public record ModelCard(
         checkArgument(kind != Kind.FEATURES || (patch > 0 && dimension > 0), "patch and dimension must be at least 1");
         boolean described = (kind == Kind.DETECTOR) == detector.isPresent();
         checkArgument(described, "detector: a card has this key if its kind is detector, and only then");
+        boolean inPython = detector.flatMap(DetectorCard::packages).isPresent();
+        checkArgument(inPython == file.equals(PythonSource.MAIN), "detector.packages: a card has this key if its file is model.py, and only then");
         boolean small = patch <= LARGEST_PATCH && dimension <= LARGEST_DIMENSION;
         checkArgument(small, "patch and dimension must be at most %s and %s", LARGEST_PATCH, LARGEST_DIMENSION);
         for (GoldenPair golden : goldens) {
@@ -93,6 +95,13 @@ public record ModelCard(
         Optional<DetectorCard> detector = Optional.empty();
         return new ModelCard(
                 name, kind, origin, file, sha256, precision, input, patch, dimension, 0, false, List.of(), detector);
+    }
+
+    /** The card of a detector in Python, which gets the images as they are. */
+    public static ModelCard inPython(String name, Origin origin, String sha256, DetectorCard detector) {
+        Input unchanged = new Input(List.of(0.0, 0.0, 0.0), List.of(1.0, 1.0, 1.0), 1, Optional.empty());
+        return new ModelCard(
+                name, Kind.DETECTOR, origin, PythonSource.MAIN, Optional.of(sha256), Precision.UNKNOWN, unchanged, 0, 0, 0, false, List.of(), Optional.of(detector));
     }
 
     /**
@@ -197,7 +206,9 @@ public record ModelCard(
         FP16,
         BF16,
         /** Matrix products of eight-bit integers, quantised as the network runs. */
-        INT8;
+        INT8,
+        /** That of a model in Python, which chooses for itself. */
+        UNKNOWN;
 
         @JsonValue
         public String word() {

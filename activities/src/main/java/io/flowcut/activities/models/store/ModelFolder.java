@@ -17,6 +17,7 @@ import java.util.Optional;
  *
  * <pre>
  * model.pt or model.onnx   TorchScript or ONNX; float32 in and out
+ * model.py                 in their place, a detector in Python, with whatever it reads
  * card.json                what is known of the model, see {@link ModelCard}
  * golden/                  inputs and outputs as .npy
  * </pre>
@@ -32,7 +33,9 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         PYTORCH("PyTorch", ".pt"),
         ONNX_RUNTIME("OnnxRuntime", ".onnx"),
         /** Weights alone, of a network that FlowCut computes by itself. */
-        WEIGHTS("PyTorch", ".safetensors");
+        WEIGHTS("PyTorch", ".safetensors"),
+        /** Not an engine of DJL: the folder has a detector's code, and its digest covers all of its files. */
+        PYTHON("Python", PythonSource.MAIN);
 
         private final String djlName;
         private final String suffix;
@@ -120,7 +123,15 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         }
     }
 
+    /** The files of a model whose engine is Python. */
+    public PythonSource pythonSource() {
+        return new PythonSource(path.toAbsolutePath().normalize());
+    }
+
     public String actualDigest() {
+        if (engine == Engine.PYTHON) {
+            return pythonSource().digest();
+        }
         try {
             return Sha256.of(modelFile());
         } catch (IOException e) {

@@ -1,5 +1,8 @@
 package io.flowcut.activities.propose.api;
 
+import java.util.Optional;
+import io.flowcut.activities.models.python.PythonModels;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
@@ -23,16 +26,23 @@ public record Networks(
         ObjectnessNetwork objectness,
         FusionNetwork fusion,
         InstanceNetwork instances,
-        TrainedModels trained) {
+        TrainedModels trained,
+        PythonModels python) {
     /** @param files where trained models may lie */
     public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files) {
+        return of(runtime, architectures, files, new PythonModels(Interpreter.DEFAULT, runtime.cache(), Optional.empty()));
+    }
+
+    /** The same for a process that is set up to run detectors in Python. */
+    public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files, PythonModels python) {
         ObjectnessNetwork objectness = new ObjectnessNetwork(runtime);
         return new Networks(
                 runtime,
                 objectness,
                 new FusionNetwork(runtime),
                 new InstanceNetwork(runtime, objectness),
-                new TrainedModels(runtime, architectures, objectness, files));
+                new TrainedModels(runtime, architectures, objectness, files),
+ python);
     }
 
     /** Checks that a model of the cache is whole and has a device, and says for the log what will run where. */

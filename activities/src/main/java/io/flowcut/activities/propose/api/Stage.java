@@ -77,6 +77,7 @@ public record Stage(
     }
 
     public StepStats run(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
-        return work.run(keys, frames, host, progress).with(models);
+        StepStats stats = work.run(keys, frames, host, progress);
+        return stats.with(Stream.concat(models.stream(), stats.models().stream()).distinct().toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.detector;
 
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.method.Remedies;
 import io.flowcut.activities.method.Remedy;
@@ -29,7 +30,11 @@ public record DetectorFactory() implements Proposer.Factory {
 
     @Override
     public String label(PipelineConfig config) {
-        return name() + " " + config.detector().name();
+        DetectorConfig detector = config.detector();
+        String version = detector.python()
+                .map(python -> " (SHA-256 " + detector.sha256() + "; " + python.packages() + ")")
+                .orElse("");
+        return name() + " " + detector.name() + version;
     }
 
     @Override
@@ -74,6 +79,10 @@ public record DetectorFactory() implements Proposer.Factory {
     @Override
     public Optional<String> checkModel(PipelineConfig config, Networks networks) {
         String name = config.detector().model();
+        if (config.detector().python().isPresent()) {
+            // It was tested when the job was opened, and another worker may be the one that has it.
+            return Optional.of(label(config));
+        }
         TrainedModels trained = networks.trained();
         return Optional.of(
                 trained.has(name)

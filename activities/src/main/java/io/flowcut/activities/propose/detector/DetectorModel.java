@@ -1,5 +1,7 @@
 package io.flowcut.activities.propose.detector;
 
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
@@ -22,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A detector of the model cache, or a model that FlowCut trained, before it is loaded.
+ * A detector of the model cache or in Python, or a model that FlowCut trained, before it is loaded.
  *
  * @param identity tells apart whatever gives other detections
  * @param uses what the statistics of its step name
@@ -33,7 +35,13 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
     private static final double CONFIDENT = 0.5;
 
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model */
-    public static DetectorModel find(String name, ModelRuntime runtime, TrainedModels trained) {
+    public static DetectorModel find(DetectorConfig config, Networks networks) {
+        return config.python()
+                .map(python -> PythonUse.model(config, python, networks.python()))
+                .orElseGet(() -> find(config.model(), networks.runtime(), networks.trained()));
+    }
+
+    private static DetectorModel find(String name, ModelRuntime runtime, TrainedModels trained) {
         if (trained.has(name)) {
             return trained(name, trained.find(name));
         }

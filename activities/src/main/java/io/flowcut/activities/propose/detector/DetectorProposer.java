@@ -1,5 +1,7 @@
 package io.flowcut.activities.propose.detector;
 
+import java.util.ArrayList;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -33,7 +35,7 @@ import java.util.function.Supplier;
 public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
     static DetectorProposer of(PipelineConfig config, Networks networks) {
         ModelRuntime runtime = networks.runtime();
-        DetectorModel model = DetectorModel.find(config.detector().model(), runtime, networks.trained());
+        DetectorModel model = DetectorModel.find(config.detector(), networks);
         Segmenter segmenter = model.card().masks()
                 ? KeyFrameSegmenter.ofMasks(runtime)
                 : KeyFrameSegmenter.ofBoxes(config.outline(), runtime);
@@ -127,8 +129,11 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         ArtifactStore store = host.store();
         DetectionFilter filter = filter(wanted(store));
         StepKey detections = detections(keys, frames);
-        Supplier<DetectStep> detecting = () -> DetectStep.of(
-                keys.video(), config.detector(), host, model.open().get());
+        List<Detector> opened = new ArrayList<>();
+        Supplier<DetectStep> detecting = () -> {
+            opened.add(model.open().get());
+            return DetectStep.of(keys.video(), config.detector(), host, opened.get(0));
+        };
         StepStats stats = host.runner().run(detections, frames, detecting, store, progress);
         try (Records found = Records.open(store, detections)) {
             store.write(key(keys, frames).hex(), out -> {
@@ -137,6 +142,6 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
                 }
             });
         }
-        return stats;
+        return stats.with(opened.stream().flatMap(detector -> detector.ranAs().stream()).toList());
     }
 }

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.store.install;
 
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.models.python.Adapter;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -28,7 +30,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Models of the Hugging Face hub whose networks FlowCut computes by itself, as model folders.
+ * Models of the Hugging Face hub, as model folders.
  *
  * @param hub asked for when a model of the hub is wanted, and not before
  * @param revision branch, tag or commit of it
@@ -38,17 +40,45 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
     /** In place of {@link #WEIGHTS}: says which of several files holds each array. */
     private static final String INDEX = WEIGHTS + ".index.json";
 
+    /** What says which network a model is. Of a network that FlowCut cannot run, the weights need not come. */
+    Snapshot describe(String model) {
+        return hub.get().fetch(model, revision, List.of(TransformersConfig.FILE, TransformersConfig.PREPROCESSOR), progress);
+    }
+
+    /** Whether a model runs in Python, which it does only if FlowCut has an adapter and no network of its own for it. */
+    static boolean needsAdapter(Snapshot about) {
+        JsonNode config = TransformersConfig.read(about.file(TransformersConfig.FILE));
+        return Architectures.ofType(TransformersConfig.type(config)).isEmpty() && Adapter.of(config).isPresent();
+    }
+
+    /** Brings the checkpoint of such a model into a folder, with its adapter. */
+    PythonFiles.Gathered fetchForAdapter(Snapshot about, PythonFiles target) throws IOException {
+        HuggingFaceHub source = hub.get();
+        Files.copy(about.file(TransformersConfig.FILE), target.folder().resolve(TransformersConfig.FILE));
+        Function<String, Optional<Location>> published = name -> {
+            Snapshot fetched = source.fetch(about.model(), about.commit(), List.of(name), progress);
+            return Optional.ofNullable(fetched.files().get(name)).map(Location::of);
+        };
+        Origin origin = Origin.unknown(url(about)).with("unknown", about.licence(), /* unverified= */ false);
+        return target.ofCheckpoint(name(about), origin, published);
+    }
+
+    private static String name(Snapshot about) {
+        return about.model().substring(about.model().indexOf('/') + 1);
+    }
+
+    private static String url(Snapshot about) {
+        return "https://huggingface.co/" + about.model() + "/tree/" + about.commit();
+    }
+
     /**
-     * Brings a model into a folder.
+     * Brings a model whose network FlowCut computes by itself into a folder.
      *
      * @return its card, with the digest of its model file; not written yet
      */
-    ModelCard fetch(String model, Path folder) throws IOException {
+    ModelCard fetch(Snapshot about, Path folder) throws IOException {
         HuggingFaceHub source = hub.get();
-        // Of a network that is none of ours, the weights need not come.
-        Snapshot about = source.fetch(
-                model, revision, List.of(TransformersConfig.FILE, TransformersConfig.PREPROCESSOR), progress);
-        Function<List<String>, Snapshot> more = names -> source.fetch(model, about.commit(), names, progress);
+        Function<List<String>, Snapshot> more = names -> source.fetch(about.model(), about.commit(), names, progress);
         Path config = folder.resolve(TransformersConfig.FILE);
         Files.copy(about.file(TransformersConfig.FILE), config);
         Architecture<?> network = Architectures.of(config);
@@ -60,13 +90,12 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
         Path preprocessor = about.files().get(TransformersConfig.PREPROCESSOR);
         Path file = folder.resolve(WEIGHTS);
         fetchWeights(more, file);
-        String name = model.substring(model.indexOf('/') + 1);
+        String name = name(about);
         String digest = Sha256.of(file);
         Optional<Architecture.Conversion> conversion = network.hub().conversion();
-        String url = "https://huggingface.co/" + model + "/tree/" + about.commit();
         Optional<String> converted = conversion.map(any -> digest);
         Origin origin = new Origin(
-                TransformersConfig.type(sizes), url, about.licence(), converted, OptionalLong.empty(), false);
+                TransformersConfig.type(sizes), url(about), about.licence(), converted, OptionalLong.empty(), false);
         JsonNode images = preprocessor == null ? MissingNode.getInstance() : TransformersConfig.read(preprocessor);
         ModelCard.Input input = TransformersConfig.input(images, Math.max(1, patch), Optional.empty());
         if (conversion.isPresent()) {

@@ -2,6 +2,12 @@ package io.flowcut.activities.models.store.install;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
+import java.util.Objects;
+import io.flowcut.activities.models.store.install.PythonFiles.Gathered;
+import io.flowcut.activities.models.hub.Snapshot;
+import io.flowcut.activities.models.store.PythonSource;
+import io.flowcut.activities.models.python.TestedModel;
+import io.flowcut.activities.models.python.Adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -40,11 +46,13 @@ import org.apache.commons.lang3.StringUtils;
 public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, HubModels hub) {
     private static final Pattern GOLDEN_NAME = Pattern.compile("[A-Za-z0-9._/-]+");
 
+    private static final Pattern MISSING_PACKAGE = Pattern.compile("(?:ModuleNotFound|Import)Error: ([^;]{0,120})");
+
     private static final String CLASSES_MISPLACED =
             "--classes names the classes of a detector in an .onnx file without a card";
 
     /**
-     * @param uri a model folder, .pt or .onnx: a path, file: or s3:; or the name of a model of the Hugging Face hub
+     * @param uri a model folder, .py, .pt or .onnx: a path, file: or s3:; or the name of a model of the Hugging Face hub
      * @param sha256 expected digest of the model file
      * @param name in the cache; else the card's or the file's
      * @param card card.json for a file
@@ -78,33 +86,49 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         if (!request.classes().isEmpty() && (request.card().isPresent() || !isOnnx(source))) {
             throw missingModel(source, CLASSES_MISPLACED);
         }
-        Path work = new CacheFolders(cache).work();
+        Path work = new CacheFolders(cache).work().toAbsolutePath().normalize();
         try {
             Path folder = Files.createDirectory(work.resolve("model"));
+            PythonFiles python = new PythonFiles(files, folder);
             if (atHub) {
-                return finish(fromHub(request, source, folder), folder, request);
+                Snapshot about = hub.describe(request.uri());
+                return HubModels.needsAdapter(about)
+                        ? finish(hub.fetchForAdapter(about, python), folder, request)
+                        : finish(fromHub(request, about, source, folder), folder, request);
+            }
+            Optional<Gathered> gathered = python.from(source);
+            if (gathered.isPresent()) {
+                return finish(gathered.get(), folder, request);
             }
             // Weights come as a folder, which says what network they belong to.
             Engine engine = Engine.of(source.name()).orElse(Engine.WEIGHTS);
-            Draft draft = engine == Engine.WEIGHTS
-                    ? fromFolder(request, source, folder)
-                    : fromFile(request, source, folder, engine);
-            return finish(draft, folder, request);
+            if (engine == Engine.WEIGHTS) {
+                return finish(fromFolder(request, source, folder), folder, request);
+            }
+            Path model = Files.move(fetch(source, folder), folder.resolve("model" + engine.suffix()));
+            return engine == Engine.PYTORCH && Adapter.isOfUltralytics(model)
+                    ? finish(python.ofUltralytics(source, model), folder, request)
+                    : finish(fromFile(request, source, model, engine), folder, request);
         } catch (IOException e) {
             throw FlowCutException.storage(source.toString(), "cannot be added: " + e.getMessage(), e);
         } catch (FlowCutException e) {
             // The user knows where the model comes from and not the folder that it is tried out in.
+            String message = String.valueOf(e.getMessage());
+            if (!source.name().endsWith(".py")) {
+                // The line of an error in Python means nothing without its file.
+                String code = Pattern.quote(work.resolve("model").toString()) + "(?=/[^\\s:,]*\\.py:)";
+                message = message.replaceAll(code, Matcher.quoteReplacement(source.toString()));
+            }
             String inWork = Pattern.quote(work.toString()) + "[^\\s:,]*";
-            String message =
-                    String.valueOf(e.getMessage()).replaceAll(inWork, Matcher.quoteReplacement(source.toString()));
+            message = message.replaceAll(inWork, Matcher.quoteReplacement(source.toString()));
             throw new FlowCutException(e.type(), message, e);
         } finally {
             WorkFolder.remove(work);
         }
     }
 
-    private Draft fromHub(Request request, Location source, Path folder) throws IOException {
-        ModelCard card = hub.fetch(request.uri(), folder);
+    private Draft fromHub(Request request, Snapshot about, Location source, Path folder) throws IOException {
+        ModelCard card = hub.fetch(about, folder);
         String digest = card.sha256().orElseThrow();
         // Authors publish the digest of their weights, not that of a graph which is made of them here.
         boolean right =
@@ -120,7 +144,7 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
                     source.name().matches(".*\\.(pth|safetensors)")
                             ? "weights alone are no model; give its name at the Hugging Face hub, or make one by"
                                     + " tools/models/export_models.py --checkpoint"
-                            : "not a .pt, .onnx or model folder");
+                            : "not a .py, .pt, .onnx or model folder");
         }
         Location cardFile = source.resolve(ModelFolder.CARD);
         ModelCard card = ModelCard.read(Files.readAllBytes(fetch(cardFile, folder)), cardFile.toString());
@@ -146,8 +170,8 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         return new Draft(card.as(name(request, card.name()), digest, !right), false);
     }
 
-    private Draft fromFile(Request request, Location source, Path folder, Engine engine) throws IOException {
-        Path model = Files.move(fetch(source, folder), folder.resolve("model" + engine.suffix()));
+    private Draft fromFile(Request request, Location source, Path model, Engine engine) throws IOException {
+        Path folder = Objects.requireNonNull(model.getParent());
         String digest = Sha256.of(model);
         Optional<ModelCard> given = Optional.empty();
         if (request.card().isPresent()) {
@@ -256,6 +280,42 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         String digest = card.sha256().orElseThrow();
         boolean replaced = new CacheFolders(cache).install(folder, card.name(), digest, request.replace());
         return new Added(card, replaced, comparisons, finding);
+    }
+
+    /** The digest is checked before any of the model's code runs. Its card is made from what that code does. */
+    private Added finish(Gathered model, Path folder, Request request) throws IOException {
+        Location source = Location.of(request.uri());
+        if (request.card().isPresent()) {
+            throw missingModel(source, "--card is not for a model in Python, which describes itself");
+        }
+        PythonSource code = new PythonSource(folder);
+        // Authors publish the digest of their weights, not that of a folder which also has an adapter.
+        Optional<String> weights = model.adapter().flatMap(any -> model.origin().weightsSha256());
+        boolean right = isExpected(request, source, weights.orElseGet(code::digest), Optional.empty());
+        String name = name(request, model.name());
+        TestedModel tested = test(code, model.adapter(), source);
+        if (!code.digest().equals(tested.digest())) {
+            throw missingModel(source, "it writes into its own folder, so its digest would change with each run");
+        }
+        ModelCard card = ModelCard.inPython(name, model.origin(), tested.digest(), tested.card(model.minScore()))
+                .as(name, tested.digest(), !right);
+        write(folder, card);
+        boolean replaced = new CacheFolders(cache).install(folder, name, tested.digest(), request.replace());
+        return new Added(card, replaced, List.of(), Finding.right(tested.describe()));
+    }
+
+    private TestedModel test(PythonSource code, Optional<Adapter> adapter, Location source) {
+        try {
+            return TestedModel.of(trial.python(), code);
+        } catch (FlowCutException e) {
+            Matcher missing = MISSING_PACKAGE.matcher(String.valueOf(e.getMessage()));
+            if (adapter.isEmpty() || !missing.find()) {
+                throw e;
+            }
+            // One command for all of them spares the user a round for each.
+            String install = trial.python().executable() + " -m pip install " + adapter.get().packages();
+            throw missingModel(source, "it runs in Python, which lacks a package (" + missing.group(1) + "); run: " + install, e);
+        }
     }
 
     private static ModelFolder write(Path folder, ModelCard card) throws IOException {

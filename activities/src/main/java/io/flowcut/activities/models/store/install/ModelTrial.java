@@ -2,6 +2,8 @@ package io.flowcut.activities.models.store.install;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
+import io.flowcut.activities.models.python.TestedModel;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
@@ -37,13 +39,18 @@ import java.util.function.Function;
  * @param device where models will run: auto, cpu, gpu or gpu:N
  * @param flow how {@code label} will estimate flow: models are tried on images of that size
  * @param features how it will describe tokens, likewise
+ * @param python how it will run a detector in Python
  */
-public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
+public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features, Interpreter python) {
 
     /** Of files without a card: divisible by the patches 8, 14, 16 and 28. */
     private static final ImageSize BARE_IMAGE = new ImageSize(224, 336);
 
     private static final int FLOW_MULTIPLE = 8;
+
+    public ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
+        this(device, flow, features, Interpreter.DEFAULT);
+    }
 
     /** Of one golden pair: the largest difference over the largest magnitude that is expected. */
     public record Comparison(String output, double difference, double tolerance) {
@@ -54,6 +61,9 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
 
     /** Runs the golden pairs of a model on the CPU, one comparison each. */
     public List<Comparison> compare(ModelFolder model) {
+        if (model.engine() == ModelFolder.Engine.PYTHON) {
+            return List.of();
+        }
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), "cpu", 0)) {
             Function<Placement, TensorNetwork> loader = placement ->
                     (TensorNetwork) Architectures.of(model).loader().apply(model, placement);
@@ -76,6 +86,10 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
 
     /** Holds what a model computes of images, as {@code label} gives them to it, against what such a model is for. */
     public Finding measure(ModelFolder model) {
+        if (model.engine() == ModelFolder.Engine.PYTHON) {
+            model.checkDigest();
+            return Finding.right(TestedModel.of(python, model.pythonSource()).describe());
+        }
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), device, 0)) {
             return measure(model, Architectures.of(model), runtime);
         } catch (FlowCutException e) {

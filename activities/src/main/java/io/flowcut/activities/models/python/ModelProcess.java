@@ -1,0 +1,209 @@
+package io.flowcut.activities.models.python;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.io.Resources;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.store.PythonSource;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A Python process that runs {@code flowcut_host.py}, and the pipes to it. It ends with this process, however that ends. Not thread-safe, except for {@link #close}. */
+final class ModelProcess implements AutoCloseable {
+    private static final String HOST = "flowcut_host.py";
+    private static final String GREETING = "flowcut-host";
+
+    /** Java copies what it writes into a native buffer, and one of this size stays in the CPU's cache. */
+    private static final int SLICE = 1 << 17;
+
+    /** How long the process gets to end, and its last words to arrive. */
+    private static final Duration ENDING = Duration.ofSeconds(5);
+
+    private final Path file;
+    private final Duration timeout;
+    private final WorkFolder work;
+    private final Path folder;
+    private final Process process;
+    private final BufferedReader answers;
+    private final ModelOutput output;
+    private boolean greeted;
+    private volatile boolean timedOut;
+
+    /** @throws ModelNotHere when Python cannot be started */
+    ModelProcess(Interpreter python, PythonSource source) {
+        file = source.main();
+        timeout = python.timeout();
+        work = new WorkFolder();
+        try {
+            folder = unpack(source);
+            process = start(python);
+        } catch (RuntimeException e) {
+            work.close();
+            throw e;
+        }
+        answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        output = new ModelOutput(source.path().getFileName().toString(), process.getErrorStream());
+    }
+
+    /** A model of one file runs in an empty folder, so that it cannot come to depend on a file which its digest leaves out. */
+    private Path unpack(PythonSource source) {
+        try {
+            byte[] host = Resources.toByteArray(Resources.getResource(ModelProcess.class, "/python/" + HOST));
+            Files.write(work.path().resolve(HOST), host);
+            if (!source.isOneFile()) {
+                return source.path();
+            }
+            Path copy = Files.createDirectory(work.path().resolve("alone"));
+            Files.copy(file, copy.resolve(PythonSource.MAIN));
+            return copy;
+        } catch (IOException e) {
+            throw FlowCutException.storage(work.path(), "cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    private Process start(Interpreter python) {
+        // With -B, nothing is written into the model's folder. With -u, the log gets each line at once.
+        ProcessBuilder builder = new ProcessBuilder(
+                python.executable(), "-B", "-u", work.path().resolve(HOST).toString());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(name -> name.startsWith("FLOWCUT_PAYLOAD_KEYS"));
+        if (python.threads() > 0) {
+            environment.put("OMP_NUM_THREADS", Integer.toString(python.threads()));
+        }
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            String reason = String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
+            throw new ModelNotHere("models.python: " + python.executable() + " cannot be started: " + reason, e);
+        }
+    }
+
+    /** The folder that has model.py for this process. */
+    Path folder() {
+        return folder;
+    }
+
+    /**
+     * Sends a request with the pixels of some images, and waits for the answer.
+     *
+     * @param doing what the model does meanwhile, such as "while loading"
+     * @throws FlowCutException of type ModelCrashed when the process has ended or took too long; it is closed then
+     */
+    JsonNode exchange(Map<String, ?> request, List<RgbImage> images, String doing) {
+        CompletableFuture<Boolean> deadline =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = deadline.thenRun(() -> {
+            timedOut = true;
+            stop();
+        });
+        try {
+            awaitGreeting();
+            send(request, images);
+            return Json.COMPACT.readTree(nextLine());
+        } catch (IOException e) {
+            close();
+            throw failure(doing, e);
+        } finally {
+            deadline.cancel(false);
+        }
+    }
+
+    private void awaitGreeting() throws IOException {
+        while (!greeted) {
+            greeted = nextLine().equals(GREETING);
+        }
+    }
+
+    private void send(Map<String, ?> request, List<RgbImage> images) throws IOException {
+        OutputStream out = process.getOutputStream();
+        out.write(Json.line(request));
+        for (RgbImage image : images) {
+            byte[] pixels = image.pixels();
+            for (int start = 0; start < pixels.length; start += SLICE) {
+                out.write(pixels, start, Math.min(SLICE, pixels.length - start));
+            }
+        }
+        out.flush();
+    }
+
+    private String nextLine() throws IOException {
+        String line = answers.readLine();
+        if (line == null) {
+            // Its own exit code says more than the one that closing it would cause.
+            hasEnded();
+            throw new EOFException("the process has closed its output");
+        }
+        return line;
+    }
+
+    private FlowCutException failure(String doing, IOException cause) {
+        if (timedOut) {
+            String message = file + ": no answer for " + timeout.toSeconds() + " s " + doing + " (models.pythonTimeout)";
+            return new FlowCutException(ErrorType.MODEL_CRASHED, message, cause);
+        }
+        String ending = process.isAlive() ? "" : " with " + describeExit(process.exitValue());
+        String lastWords = output.lastLine(ENDING).map(line -> "; its last output: " + line).orElse("");
+        if (!greeted) {
+            return new ModelNotHere("models.python: it has ended" + ending + " before it ran a model" + lastWords, cause);
+        }
+        String message = file + ": its process has ended" + ending + " " + doing + lastWords;
+        return new FlowCutException(ErrorType.MODEL_CRASHED, message, cause);
+    }
+
+    private static String describeExit(int code) {
+        return switch (code) {
+            case 128 + 6 -> "SIGABRT";
+            case 128 + 9 -> "SIGKILL, as when memory runs out,";
+            case 128 + 11 -> "SIGSEGV";
+            default -> "the exit code " + code;
+        };
+    }
+
+    boolean isAlive() {
+        return process.isAlive() && !timedOut;
+    }
+
+    /** The host then kills the model. {@link Process#destroy} would also close the pipes, which waits for a thread that is writing. */
+    private void stop() {
+        process.toHandle().destroy();
+    }
+
+    private boolean hasEnded() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return process.waitFor(ENDING.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            interrupted = true;
+            return !process.isAlive();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Waits for the end, so that the next model finds the GPU's memory free. */
+    @Override
+    public void close() {
+        stop();
+        if (!hasEnded()) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.toHandle().destroyForcibly();
+        }
+        work.close();
+    }
+}

@@ -1,0 +1,216 @@
+package io.flowcut.activities.models.python;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.architecture.Texture;
+import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.EngineFailures;
+import io.flowcut.activities.models.store.DetectorCard;
+import io.flowcut.activities.models.store.PythonSource;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A detector in Python. It is loaded at its first use, and again after a crash. It takes one batch at a time. Thread-safe. */
+public final class PythonDetector implements Detector {
+    private static final Logger log = LoggerFactory.getLogger(PythonDetector.class);
+
+    /** The frames of a chunk. */
+    private static final int LARGEST_BATCH = 16;
+
+    private final Interpreter python;
+    private final PythonSource source;
+    private final String digest;
+    private final List<String> words;
+    private final BatchSize batch = new BatchSize("images", LARGEST_BATCH);
+
+    private volatile @Nullable ModelProcess process;
+    private volatile @Nullable Loaded loaded;
+    private volatile boolean closed;
+
+    /**
+     * What a model says of itself when it is loaded.
+     *
+     * @param classes its CLASSES, or else the words that it was given
+     * @param packages the versions of Python and of the packages that it imports
+     */
+    public record Loaded(List<String> classes, boolean takesWords, String packages) {}
+
+    /** What a result shows of a model. One without objects and without masks shows nothing. */
+    public enum Gives {
+        MASKS,
+        BOXES,
+        UNKNOWN
+    }
+
+    /**
+     * @param digest the files must have it whenever they are loaded
+     * @param words for a model without classes of its own
+     */
+    public PythonDetector(Interpreter python, PythonSource source, String digest, List<String> words) {
+        this.python = python;
+        this.source = source;
+        this.digest = digest;
+        this.words = List.copyOf(words);
+    }
+
+    /** Empty until it has been loaded. */
+    public Optional<Loaded> loaded() {
+        return Optional.ofNullable(loaded);
+    }
+
+    /** Loads it, and runs it on a generated image. */
+    public Gives test() {
+        RgbImage image = new Texture(640, 360).part(0, 0, 640, 360, /* blueFirst= */ false);
+        JsonNode result = run(List.of(image), "on a test image").path(0);
+        if (result.path("masks").asBoolean()) {
+            return Gives.MASKS;
+        }
+        return result.path("objects").isEmpty() ? Gives.UNKNOWN : Gives.BOXES;
+    }
+
+    @Override
+    public List<List<FrameObject>> detectAll(List<RgbImage> images) {
+        if (images.isEmpty()) {
+            return List.of();
+        }
+        JsonNode results = run(images, images.size() == 1 ? "on an image" : "on " + images.size() + " images");
+        List<String> classes = Objects.requireNonNull(loaded).classes();
+        return results.valueStream()
+                .map(result -> objects(result, images.get(0), classes))
+                .toList();
+    }
+
+    private synchronized JsonNode run(List<RgbImage> images, String doing) {
+        ModelProcess running = process;
+        if (running == null || !running.isAlive()) {
+            running = load();
+        }
+        RgbImage first = images.get(0);
+        Map<String, Integer> request = Map.of("count", images.size(), "height", first.height(), "width", first.width());
+        JsonNode answer = running.exchange(request, images, doing);
+        if (!answer.has("error")) {
+            return answer.path("results");
+        }
+        // An exception may be due to one frame, while a wrong result shows that the model is unfit for any video.
+        boolean unfit = answer.path("breaksContract").asBoolean();
+        FlowCutException failure = failure(answer, unfit ? ErrorType.MISSING_MODEL : ErrorType.BAD_MODEL, doing);
+        if (failure.type() == ErrorType.DEVICE) {
+            // After a CUDA error, every further call of that process fails.
+            unload();
+        }
+        throw failure;
+    }
+
+    private ModelProcess load() {
+        unload();
+        String found = source.digest();
+        if (!found.equals(digest)) {
+            throw FlowCutException.missingModel(
+                    source.path(), "has changed: its SHA-256 is " + found + ", but the job needs " + digest);
+        }
+        long start = System.nanoTime();
+        ModelProcess started = new ModelProcess(python, source);
+        process = started;
+        if (closed) {
+            unload();
+            throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, source.path() + " is unloaded");
+        }
+        String device = python.torchDevice();
+        Map<String, ?> request = Map.of(
+                "folder", started.folder().toString(),
+                "file", source.main().toString(),
+                "oneFile", source.isOneFile(),
+                "floor", FLOOR,
+                "device", device,
+                "words", words);
+        JsonNode answer = started.exchange(request, List.of(), "while loading");
+        if (answer.has("error")) {
+            unload();
+            throw failure(answer, ErrorType.MISSING_MODEL, "while loading");
+        }
+        Loaded model = Json.COMPACT.convertValue(answer, Loaded.class);
+        loaded = model;
+        double seconds = Math.round((System.nanoTime() - start) * 1e-8) / 10.0;
+        log.info("loaded {} with {} on {} in {} s", source.path(), model.packages(), device, seconds);
+        return started;
+    }
+
+    /** @param lasting the type unless the error says that memory or the device has failed */
+    private static FlowCutException failure(JsonNode answer, ErrorType lasting, String doing) {
+        String message = answer.path("error").asText();
+        log.info("{} ({})", message, doing);
+        return new FlowCutException(EngineFailures.passing(message).orElse(lasting), message);
+    }
+
+    private static List<FrameObject> objects(JsonNode result, RgbImage image, List<String> classes) {
+        List<FrameObject> objects = new ArrayList<>();
+        for (JsonNode found : result.path("objects")) {
+            String name = classes.get(found.path("classId").asInt());
+            Optional<FrameObject> object = result.path("masks").asBoolean() ? mask(found, image) : box(found, image);
+            object.filter(any -> !name.equals(DetectorCard.UNUSED))
+                    .ifPresent(one -> objects.add(one.with(null, name, null)));
+        }
+        objects.sort(Comparator.comparingDouble(object -> -object.score()));
+        return objects;
+    }
+
+    private static Optional<FrameObject> mask(JsonNode found, RgbImage image) {
+        int[] runs = found.path("runs").valueStream().mapToInt(JsonNode::asInt).toArray();
+        return Optional.of(Rle.ofCounts(image.width(), image.height(), runs))
+                .filter(mask -> mask.area() > 0)
+                .map(mask -> new FrameObject(mask, found.path("score").asDouble()));
+    }
+
+    private static Optional<FrameObject> box(JsonNode found, RgbImage image) {
+        JsonNode edges = found.path("box");
+        Box box = Box.between(
+                pixel(edges.path(0), image.width()),
+                pixel(edges.path(1), image.height()),
+                pixel(edges.path(2), image.width()),
+                pixel(edges.path(3), image.height()));
+        return Optional.of(box)
+                .filter(some -> some.area() > 0)
+                .map(some -> FrameObject.ofBox(
+                        some, image.width(), image.height(), found.path("score").asDouble()));
+    }
+
+    private static int pixel(JsonNode edge, int length) {
+        return (int) Math.rint(Math.max(0, Math.min(length, edge.asDouble())));
+    }
+
+    /** It is halved for as long as this model stays loaded whenever memory runs out. */
+    @Override
+    public BatchSize batch() {
+        return batch;
+    }
+
+    private void unload() {
+        ModelProcess running = process;
+        process = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    /** Ends its process, also in the middle of a batch. */
+    @Override
+    public void close() {
+        closed = true;
+        unload();
+    }
+}

@@ -1,0 +1,73 @@
+package io.flowcut.activities.propose.detector;
+
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.python.PythonDetector;
+import io.flowcut.activities.models.python.PythonModels;
+import io.flowcut.activities.models.runtime.BatchSize;
+import io.flowcut.activities.models.runtime.Lease;
+import io.flowcut.activities.models.store.DetectorCard;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.segment.KeyFrameSegmenter;
+import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.workflows.config.PythonModel;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ModelUse;
+import java.util.List;
+
+/** One step's use of a detector in Python. */
+final class PythonUse implements Detector {
+    private final DetectorConfig config;
+    private final PythonModel planned;
+    private final Lease<PythonDetector> lease;
+
+    private PythonUse(DetectorConfig config, PythonModel planned, PythonModels models) {
+        this.config = config;
+        this.planned = planned;
+        lease = models.open(config.sha256(), planned.words());
+    }
+
+    /** The model as the job describes it. Only opening it needs its files, so any worker can plan and track. */
+    static DetectorModel model(DetectorConfig config, PythonModel python, PythonModels models) {
+        return new DetectorModel(
+                DetectorCard.inPython(python.classes(), python.masks(), python.minScore(), python.packages()),
+                "python " + config.sha256() + " " + Json.text(python.words()),
+                List.of(use(config, python.packages())),
+                () -> new PythonUse(config, python, models));
+    }
+
+    private static ModelUse use(DetectorConfig config, String packages) {
+        return new ModelUse(
+                config.name(), config.sha256(), packages, ModelCard.Precision.UNKNOWN.word(), /* randomWeights= */ false);
+    }
+
+    @Override
+    public List<List<FrameObject>> detectAll(List<RgbImage> images) {
+        List<List<FrameObject>> found = lease.model().detectAll(images);
+        if (planned.masks() && found.stream().flatMap(List::stream).anyMatch(FrameObject::boxOnly)) {
+            throw FlowCutException.missingModel(
+                    config.model(),
+                    "gives boxes without masks; give masks in every result, or in none and run: flowcut models add facebook/"
+                            + KeyFrameSegmenter.DEFAULT_SAM);
+        }
+        return found;
+    }
+
+    /** This worker's packages may be other ones than those with which the model was tested. */
+    @Override
+    public List<ModelUse> ranAs() {
+        return lease.model().loaded().map(loaded -> use(config, loaded.packages())).stream().toList();
+    }
+
+    @Override
+    public BatchSize batch() {
+        return lease.model().batch();
+    }
+
+    @Override
+    public void close() {
+        lease.close();
+    }
+}

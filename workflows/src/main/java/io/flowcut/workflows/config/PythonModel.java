@@ -1,0 +1,25 @@
+package io.flowcut.workflows.config;
+
+import io.flowcut.workflows.upgrade.Strict;
+import java.util.List;
+
+/**
+ * What a job knows of its detector in Python. It travels with the job, so only the workers that run the model need to have it.
+ *
+ * @param classes the model's classes that the job can use, or the words that the model looks for
+ * @param takesWords whether its detections depend on these classes
+ * @param masks whether it gives masks, or boxes only
+ * @param minScore the score that a track needs in one frame, unless the settings name another
+ * @param packages the versions of Python and of the model's packages where it was tested
+ */
+public record PythonModel(List<String> classes, boolean takesWords, boolean masks, double minScore, String packages)
+        implements Strict {
+    public PythonModel {
+        classes = List.copyOf(classes);
+    }
+
+    /** The words that the model is loaded with; none if it has classes of its own. */
+    public List<String> words() {
+        return takesWords ? classes : List.of();
+    }
+}
