@@ -70,6 +70,7 @@ poolDefaults:
   queues: [cpu, gpu, ondemand, training]
   replicas: 1
   image: {}
+  models: []
   javaOptions: ["-XX:MaxRAMPercentage=40"]
   resources:
     requests:

@@ -80,6 +80,22 @@ func TestOnlyTheSpotPoolRunsOnSpotNodes(t *testing.T) {
 	}
 }
 
+func TestOnlyThePoolWithPythonInstallsTheModelOfItsImage(t *testing.T) {
+	objects := render(t, "gpu-python")
+	for pool, expected := range map[string][]string{
+		"cpu": {"facebook/sam2.1-hiera-tiny"},
+		"gpu": {"facebook/sam2.1-hiera-tiny", "/opt/forklifts"},
+	} {
+		var installed []string
+		for _, installer := range workerOf(t, objects, release+"-flowcut-"+pool).Spec.InitContainers {
+			installed = append(installed, installer.Args[2])
+		}
+		if !slices.Equal(installed, expected) {
+			t.Errorf("the pool %s installs %v", pool, installed)
+		}
+	}
+}
+
 func TestTheGpuExamplesInstallDinov2AndSam(t *testing.T) {
 	for example := range clouds {
 		installers := workerOf(t, render(t, example), gpuPool).Spec.InitContainers

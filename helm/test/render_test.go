@@ -23,7 +23,7 @@ const (
 )
 
 // examples are the values files of the matrix, by name.
-var examples = []string{"default", "minimal", "shared-disk", "gpu-keda", "gpu-eks", "gpu-aks", "mtls-secrets", "everything"}
+var examples = []string{"default", "minimal", "shared-disk", "gpu-keda", "gpu-eks", "gpu-aks", "gpu-python", "mtls-secrets", "everything"}
 
 // object is one rendered object with the text that it came from.
 type object struct {

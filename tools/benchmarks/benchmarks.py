@@ -41,7 +41,7 @@ from benchmark_copies import COPIES
 from benchmark_flow import FLOWS, compare_flow
 from benchmark_generated import GENERATED
 from benchmark_loop import loop, street_loop
-from benchmark_runs import CUTS, RUNS, SAM, Runs
+from benchmark_runs import CUTS, DETR, RUNS, SAM, Runs
 from benchmark_scores import DEFAULT, ORIGINAL, Comparison, Row, Scores
 from benchmark_sets import SETS, evaluate, evaluations, scores
 from measure import FLOWCUT, flowcut, result
@@ -164,6 +164,27 @@ def review_speed(runs: Runs) -> Iterator[str]:
     yield from printed("./mvnw", "-q", "-B", "-pl", "worker", "-am", "test", *only, f"-Dflowcut.data={runs.data}")
 
 
+def python_handover(runs: Runs) -> Iterator[str]:
+    only = ("-Dtest=HandoverBenchmark", "-Dtests=all", "-Dsurefire.failIfNoSpecifiedTests=false")
+    yield from printed("./mvnw", "-q", "-B", "-pl", "activities", "-am", "test", *only, f"-Dflowcut.python={sys.executable}")
+
+
+def street_python(runs: Runs) -> Iterator[str]:
+    """DETR through transformers, at the input size of the port, which the part street-detector runs."""
+    runs.download(SAM)
+    checkpoint, labels = runs.out / "street-python/detr-480", runs.out / "street-python/labels"
+    importlib.import_module("huggingface_hub").snapshot_download(
+        DETR, local_dir=checkpoint, allow_patterns=["*.json", "model.safetensors"]
+    )
+    sizes = checkpoint / "preprocessor_config.json"
+    sizes.write_text(json.dumps(json.loads(sizes.read_text()) | {"size": {"shortest_edge": 480, "longest_edge": 800}}))
+    python = f"--set=models.python={sys.executable}"
+    flowcut("models", "add", checkpoint, python)
+    truth = runs.data / "street"
+    flowcut("label", truth / "Videos", "--out", labels, "--detector=detr-480", "--classes=person", python, "-q")
+    yield from (line(kind, found) for kind, found in evaluations("street", truth, labels).items())
+
+
 def images(module: str, function: str, runs: Runs) -> Iterator[str]:
     """Imports the module only now, so that scoring does not need a browser's driver."""
     yield from getattr(importlib.import_module(module), function)(runs)
@@ -195,6 +216,8 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     "sam-sizes": sam_sizes,
     "sam-quality": sam_quality,
     "review-speed": review_speed,
+    "python-handover": python_handover,
+    "street-python": street_python,
     "overlays": partial(images, "overlays", "draw"),
     "report-page": partial(images, "screenshots", "report"),
     "review-page": partial(images, "screenshots", "review"),

@@ -129,7 +129,7 @@ a node takes no more workers than its disk has room for, and a full one evicts n
 {{- $requests := default dict $resources.requests -}}
 {{- $limits := default dict $resources.limits -}}
 {{- if not (or (hasKey $requests "ephemeral-storage") (hasKey $limits "ephemeral-storage")) -}}
-{{- $models := and .root.Values.models.add (eq .root.Values.models.volume.type "emptyDir") -}}
+{{- $models := and (concat .root.Values.models.add .pool.models) (eq .root.Values.models.volume.type "emptyDir") -}}
 {{- $gib := add 3 (ternary .pool.cache.sizeGi 0 (eq .pool.cache.type "emptyDir")) (ternary .root.Values.models.volume.sizeGi 0 (not (not $models))) -}}
 {{- range list $requests $limits -}}
 {{- $_ := set . "ephemeral-storage" (printf "%dGi" $gib) -}}
@@ -486,7 +486,7 @@ spec:
       {{- end }}
     {{- end }}
   {{- end }}
-  {{- with $root.Values.models.add }}
+  {{- with concat $root.Values.models.add $pool.models }}
   initContainers:
     {{- range $index, $model := . }}
     - name: model-{{ $index }}

@@ -2,7 +2,6 @@ package io.flowcut.activities.models;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
-import java.util.Optional;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.detector.GraphDetector;
 import io.flowcut.activities.models.detr.Detr;
@@ -30,6 +29,7 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The registry of architectures. A new one is a folder beside this class, and a line here. */
 public final class Architectures {
@@ -119,10 +119,13 @@ public final class Architectures {
      */
     public static Architecture<?> of(Path config) {
         String type = TransformersConfig.type(TransformersConfig.read(config));
-        List<String> known = ALL.stream().flatMap(one -> one.hub().types().stream()).toList();
-        return ofType(type).orElseThrow(() -> FlowCutException.badInput(
-                config,
-                "the network is " + type + ", which FlowCut does not know; it knows " + String.join(", ", known)));
+        List<String> known =
+                ALL.stream().flatMap(one -> one.hub().types().stream()).toList();
+        return ofType(type)
+                .orElseThrow(() -> FlowCutException.badInput(
+                        config,
+                        "the network is " + type + ", which FlowCut does not know; it knows "
+                                + String.join(", ", known)));
     }
 
     /** The architecture of a model_type in a config.json of the hub, if FlowCut computes it by itself. */

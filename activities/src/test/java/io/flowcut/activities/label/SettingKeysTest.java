@@ -22,8 +22,10 @@ import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.testing.TinyModels;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.track.VideoMatching;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.error.FlowCutException;
@@ -35,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -95,7 +98,7 @@ class SettingKeysTest {
         }
         return Stream.concat(
                         Settings.words(setting).stream(),
-                        Stream.of("raft-onnx", "vit-onnx", "sam", "fit112", otherModel))
+                        Stream.of("raft-onnx", "vit-onnx", "sam", "fit112", otherModel, "1".repeat(64)))
                 .filter(other -> !other.equals(now));
     }
 
@@ -149,6 +152,12 @@ class SettingKeysTest {
         });
     }
 
+    private static PipelineConfig withPythonModel(PipelineConfig config) {
+        PythonModel python = new PythonModel(List.of("cat"), true, true, 0.5, "Python 3.11.7");
+        DetectorConfig detector = new DetectorConfig("model.py", 0, 5, 1, false, "0".repeat(64), Optional.of(python));
+        return Settings.with(config, Map.of("detector", detector));
+    }
+
     private String releasedModel(String release) throws IOException {
         return TestData.unpackRelease(release, Files.createDirectory(cache.resolve(release)))
                 .resolve("model")
@@ -174,7 +183,8 @@ class SettingKeysTest {
                     with(usual, "fixed.camera", "always"),
                     with(usual, "outline.model", "sam"),
                     with(usual, "prediction.model", model),
-                    with(usual, "detector.model", model))) {
+                    with(usual, "detector.model", model),
+                    withPythonModel(usual))) {
                 Planner planner = Planner.of(config, networks);
                 for (VideoPlan.Stage stage : planner.plan().stages()) {
                     planner.settings(stage).stream()

@@ -1,11 +1,11 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.config.PythonPinning;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelPaths;
+import io.flowcut.worker.config.PythonPinning;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.Evaluation;

@@ -1,8 +1,5 @@
 package io.flowcut.worker.cli;
 
-import java.util.stream.IntStream;
-import ch.qos.logback.core.read.CyclicBufferAppender;
-import io.flowcut.activities.models.python.ModelOutput;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -13,10 +10,13 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.read.CyclicBufferAppender;
+import io.flowcut.activities.models.python.ModelOutput;
 import io.flowcut.worker.config.LogConfig;
 import io.flowcut.workflows.dataset.Labelling;
 import java.nio.file.Path;
 import java.util.logging.Handler;
+import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /**

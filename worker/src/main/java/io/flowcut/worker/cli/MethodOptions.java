@@ -124,7 +124,10 @@ final class MethodOptions {
     /** A model's file or folder by a path that other workers understand as well. */
     static String forAllWorkers(String model) {
         boolean folder = !model.contains(":")
-                && (model.contains("/") || Files.isDirectory(Path.of(model)) || model.equals(ModelDescription.GRAPH) || (model.endsWith(".py") && Files.exists(Path.of(model))));
+                && (model.contains("/")
+                        || Files.isDirectory(Path.of(model))
+                        || model.equals(ModelDescription.GRAPH)
+                        || (model.endsWith(".py") && Files.exists(Path.of(model))));
         return folder ? Path.of(model).toAbsolutePath().normalize().toString() : model;
     }
 

@@ -112,7 +112,10 @@ final class ModelsAddCommand extends BaseCommand {
 
     private void print(Added added) {
         ModelCard about = added.card();
-        String facts = about.kind().word() + ", " + (about.precision() == ModelCard.Precision.UNKNOWN ? "in Python" : about.precision().word());
+        String facts = about.kind().word() + ", "
+                + (about.precision() == ModelCard.Precision.UNKNOWN
+                        ? "in Python"
+                        : about.precision().word());
         String digest = about.sha256().orElse("unknown");
         printf("%s %s: %s, SHA-256 %s%n", added.replaced() ? "replaced" : "added", about.name(), facts, digest);
         ModelsCommand.print(terminal(), about.name(), added.comparisons(), added.finding());

@@ -1,7 +1,5 @@
 package io.flowcut.worker.cli;
 
-import java.nio.file.Path;
-import java.util.Collection;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Finding;
@@ -15,7 +13,9 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -67,7 +67,9 @@ final class ModelsCommand extends BaseCommand {
                             name,
                             card.kind().word(),
                             model.engine().djlName(),
-                            card.precision() == ModelCard.Precision.UNKNOWN ? "" : card.precision().word(),
+                            card.precision() == ModelCard.Precision.UNKNOWN
+                                    ? ""
+                                    : card.precision().word(),
                             megabytes(model),
                             model.digest().substring(0, SHORT_DIGEST),
                             card.origin().randomSeed().isPresent() ? "  random weights" : "",
@@ -173,7 +175,11 @@ final class ModelsCommand extends BaseCommand {
     /** Tries models where, and at the sizes at which, {@code label} will use them. */
     static ModelTrial trial(FlowCutConfig settings) {
         PipelineConfig pipeline = settings.pipeline();
-        return new ModelTrial(settings.models().device(), pipeline.flow(), pipeline.features(), settings.models().inPython().python());
+        return new ModelTrial(
+                settings.models().device(),
+                pipeline.flow(),
+                pipeline.features(),
+                settings.models().inPython().python());
     }
 
     /** A line on the golden pairs, if there are any, and one on the trial. */

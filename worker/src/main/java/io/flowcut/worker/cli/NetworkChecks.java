@@ -99,7 +99,8 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
                     return "not measured: these are weights to start a training from";
                 }
                 if (model.engine() == ModelFolder.Engine.PYTHON) {
-                    return "not measured: it " + ModelsCommand.trial(config).measure(model).text();
+                    return "not measured: it "
+                            + ModelsCommand.trial(config).measure(model).text();
                 }
                 untested.remove(model.card().kind());
                 String line = compare(runtime -> benchmark.run(model, runtime));

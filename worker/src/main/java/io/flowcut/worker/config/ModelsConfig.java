@@ -1,16 +1,16 @@
 package io.flowcut.worker.config;
 
-import java.time.Duration;
-import java.util.Optional;
-import io.flowcut.activities.models.python.TestedModel;
-import io.flowcut.activities.models.python.PythonModels;
-import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.base.natives.UserCache;
+import io.flowcut.activities.models.python.Interpreter;
+import io.flowcut.activities.models.python.PythonModels;
+import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Where the models of this machine lie, and how this process runs them.
@@ -41,11 +41,18 @@ public record ModelsConfig(
         int pythonTimeout,
 
         Optional<TestedModel> named) {
-    public static final ModelsConfig DEFAULT = new ModelsConfig("", "auto", 0, Interpreter.DEFAULT.executable(), (int) Interpreter.DEFAULT.timeout().toSeconds(), Optional.empty());
+    public static final ModelsConfig DEFAULT = new ModelsConfig(
+            "",
+            "auto",
+            0,
+            Interpreter.DEFAULT.executable(),
+            (int) Interpreter.DEFAULT.timeout().toSeconds(),
+            Optional.empty());
 
     /** The models in Python that this process may run. */
     public PythonModels inPython() {
-        return new PythonModels(new Interpreter(python, device, threads, Duration.ofSeconds(pythonTimeout)), open(), named);
+        return new PythonModels(
+                new Interpreter(python, device, threads, Duration.ofSeconds(pythonTimeout)), open(), named);
     }
 
     ModelsConfig allowing(TestedModel model) {

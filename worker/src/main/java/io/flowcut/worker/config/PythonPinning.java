@@ -149,7 +149,8 @@ public final class PythonPinning {
         DetectorCard card = tested.card(minScore);
         if (tested.gives() == Gives.UNKNOWN && catalog.isEmpty() && !hasSam()) {
             // A model that turns out to give masks should not need a download. Its first box asks for that.
-            card = DetectorCard.inPython(card.classes(), /* masks= */ true, minScore, tested.loaded().packages());
+            card = DetectorCard.inPython(
+                    card.classes(), /* masks= */ true, minScore, tested.loaded().packages());
         }
         return ModelCard.inPython("model", ModelCard.Origin.unknown(folder.toString()), tested.digest(), card);
     }
@@ -166,7 +167,11 @@ public final class PythonPinning {
                     detector.model() + ": it has no CLASSES, so --classes must give the words to look for");
         }
         PythonModel python = new PythonModel(
-                classes, card.takesWords(), card.masks(), card.minScore(), card.packages().orElse(""));
+                classes,
+                card.takesWords(),
+                card.masks(),
+                card.minScore(),
+                card.packages().orElse(""));
         DetectorConfig bound =
                 Settings.with(detector, Map.of("sha256", model.sha256().orElseThrow(), "python", Optional.of(python)));
         return config.with(Settings.with(config.pipeline(), Map.of("detector", bound)));
@@ -189,7 +194,8 @@ public final class PythonPinning {
         List<Definition> wanted = wanted();
         if (config.pipeline().classes().byText()) {
             Set<String> asked = DetectorClasses.match(wanted, known).keySet();
-            boolean hasAll = DetectorClasses.unknown(wanted, known, detector.name()).isEmpty();
+            boolean hasAll =
+                    DetectorClasses.unknown(wanted, known, detector.name()).isEmpty();
             return hasAll ? known.stream().filter(asked::contains).toList() : known;
         }
         // They become the classes of the labels.

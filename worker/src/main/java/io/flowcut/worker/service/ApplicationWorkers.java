@@ -1,9 +1,9 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.worker.config.PythonCatalog;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.PythonCatalog;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.worker.WorkerFactory;

@@ -1,6 +1,5 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.assembly.AssemblyActivitiesImpl;
 import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.FrameWorkers;
@@ -16,6 +15,7 @@ import io.flowcut.activities.label.VideoActivitiesImpl;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
+import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.siglip.Siglip;

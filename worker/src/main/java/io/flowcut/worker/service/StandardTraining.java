@@ -146,6 +146,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     private Networks networks(ModelRuntime runtime) {
         TrainedModels trained =
                 new TrainedModels(runtime, Architectures.TRAINABLE, shipped.objectness(), storage.files());
-        return new Networks(runtime, shipped.objectness(), shipped.fusion(), shipped.instances(), trained, shipped.python());
+        return new Networks(
+                runtime, shipped.objectness(), shipped.fusion(), shipped.instances(), trained, shipped.python());
     }
 }

@@ -1,16 +1,16 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.workflows.video.ChunkRequest;
-import io.flowcut.workflows.config.DetectorConfig;
-import io.flowcut.activities.models.python.ModelNotHere;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.models.python.ModelNotHere;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.tracking.TrackJobActivities;
 import io.flowcut.workflows.upgrade.WrongWorker;
+import io.flowcut.workflows.video.ChunkRequest;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.activity.ActivityInfo;
 import io.temporal.common.interceptors.ActivityInboundCallsInterceptor;
@@ -114,7 +114,8 @@ final class StepGate extends WorkerInterceptorBase {
                 Optional<JobContext> job = JobContexts.of(input.getHeader(), context.getWorkflowClient());
                 job.ifPresent(known -> requireStore(step, known));
                 try {
-                    ActivityOutput output = job.isPresent() ? job.get().during(() -> next.execute(input)) : next.execute(input);
+                    ActivityOutput output =
+                            job.isPresent() ? job.get().during(() -> next.execute(input)) : next.execute(input);
                     if (job.isPresent() && step.getActivityType().equals(DETECT)) {
                         lastAccepted = Instant.now();
                     }

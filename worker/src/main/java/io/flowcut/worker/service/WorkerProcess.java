@@ -1,10 +1,10 @@
 package io.flowcut.worker.service;
 
-import io.flowcut.worker.config.PythonCatalog;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.PythonCatalog;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.error.FlowCutException;

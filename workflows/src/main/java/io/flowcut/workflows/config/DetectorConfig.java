@@ -1,10 +1,10 @@
 package io.flowcut.workflows.config;
 
-import java.util.Optional;
 import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.Optional;
 
 /**
  * A detector that finds every instance of its classes, moving or not. Detectors learn from human annotation.
@@ -14,7 +14,8 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("detector")
 public record DetectorConfig(
         @Setting(
-                value = "the detector, by its name in the model cache, such as detr-resnet-50, or by its path; empty = none",
+                value =
+                        "the detector, by its name in the model cache, such as detr-resnet-50, or by its path; empty = none",
                 form = Settings.Form.MODEL_OR_EMPTY)
         String model,
 
@@ -40,7 +41,8 @@ public record DetectorConfig(
         boolean withMotion,
 
         @Setting(
-                value = "the SHA-256 that a detector in Python must have; empty = the one that it has when the job begins",
+                value =
+                        "the SHA-256 that a detector in Python must have; empty = the one that it has when the job begins",
                 form = Settings.Form.DIGEST_OR_EMPTY)
         @Added
         String sha256,

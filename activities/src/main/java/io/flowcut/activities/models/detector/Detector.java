@@ -1,10 +1,10 @@
 package io.flowcut.activities.models.detector;
 
-import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 
 /** A network that finds the objects of an image. Thread-safe. */

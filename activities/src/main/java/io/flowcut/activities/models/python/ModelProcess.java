@@ -87,7 +87,8 @@ final class ModelProcess implements AutoCloseable {
         try {
             return builder.start();
         } catch (IOException e) {
-            String reason = String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
+            String reason = String.valueOf(
+                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
             throw new ModelNotHere("models.python: " + python.executable() + " cannot be started: " + reason, e);
         }
     }
@@ -152,13 +153,17 @@ final class ModelProcess implements AutoCloseable {
 
     private FlowCutException failure(String doing, IOException cause) {
         if (timedOut) {
-            String message = file + ": no answer for " + timeout.toSeconds() + " s " + doing + " (models.pythonTimeout)";
+            String message =
+                    file + ": no answer for " + timeout.toSeconds() + " s " + doing + " (models.pythonTimeout)";
             return new FlowCutException(ErrorType.MODEL_CRASHED, message, cause);
         }
         String ending = process.isAlive() ? "" : " with " + describeExit(process.exitValue());
-        String lastWords = output.lastLine(ENDING).map(line -> "; its last output: " + line).orElse("");
+        String lastWords = output.lastLine(ENDING)
+                .map(line -> "; its last output: " + line)
+                .orElse("");
         if (!greeted) {
-            return new ModelNotHere("models.python: it has ended" + ending + " before it ran a model" + lastWords, cause);
+            return new ModelNotHere(
+                    "models.python: it has ended" + ending + " before it ran a model" + lastWords, cause);
         }
         String message = file + ": its process has ended" + ending + " " + doing + lastWords;
         return new FlowCutException(ErrorType.MODEL_CRASHED, message, cause);

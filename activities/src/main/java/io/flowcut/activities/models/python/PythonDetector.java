@@ -132,12 +132,18 @@ public final class PythonDetector implements Detector {
         }
         String device = python.torchDevice();
         Map<String, ?> request = Map.of(
-                "folder", started.folder().toString(),
-                "file", source.main().toString(),
-                "oneFile", source.isOneFile(),
-                "floor", FLOOR,
-                "device", device,
-                "words", words);
+                "folder",
+                started.folder().toString(),
+                "file",
+                source.main().toString(),
+                "oneFile",
+                source.isOneFile(),
+                "floor",
+                FLOOR,
+                "device",
+                device,
+                "words",
+                words);
         JsonNode answer = started.exchange(request, List.of(), "while loading");
         if (answer.has("error")) {
             unload();

@@ -58,8 +58,8 @@ public record PythonModels(Interpreter python, ModelCache cache, Optional<Tested
         PythonSource source = named.filter(model -> model.digest().equals(digest))
                 .map(TestedModel::source)
                 .or(() -> added(digest).map(ModelFolder::pythonSource))
-                .orElseThrow(() -> new ModelNotHere(
-                        "no model in " + cache.root() + " has the job's detector.sha256", null));
+                .orElseThrow(
+                        () -> new ModelNotHere("no model in " + cache.root() + " has the job's detector.sha256", null));
         Key key = new Key(python, source, digest, words);
         return LOADED.lease(key, () -> new PythonDetector(python, source, digest, words));
     }

@@ -63,7 +63,8 @@ public final class SharedModels implements AutoCloseable {
 
     /** Closes the models that no step uses, except for so many that were asked for last. */
     public synchronized void unloadUnused(int kept) {
-        List<Object> unused = List.copyOf(Maps.filterValues(models, one -> one.users == 0).keySet());
+        List<Object> unused =
+                List.copyOf(Maps.filterValues(models, one -> one.users == 0).keySet());
         unused.subList(0, Math.max(0, unused.size() - kept)).forEach(this::unload);
     }
 

@@ -2,9 +2,9 @@ package io.flowcut.activities.models.store;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What is known of a detector without loading it: the key "detector" of its {@link ModelCard}.
@@ -32,7 +32,9 @@ public record DetectorCard(
         classes = List.copyOf(classes);
         boolean named =
                 !classes.stream().allMatch(UNUSED::equals) && classes.stream().noneMatch(String::isBlank);
-        checkArgument(named || (classes.isEmpty() && packages.isPresent()), "detector.classes: there must be a class, and each needs a name");
+        checkArgument(
+                named || (classes.isEmpty() && packages.isPresent()),
+                "detector.classes: there must be a class, and each needs a name");
         checkArgument(minScore >= 0 && minScore <= 1, "detector.minScore must be from 0 to 1: %s", minScore);
         boolean fits = side >= SMALLEST_SIDE && side <= LARGEST_SIDE;
         checkArgument(fits, "detector.side must be from %s to %s: %s", SMALLEST_SIDE, LARGEST_SIDE, side);
@@ -56,7 +58,9 @@ public record DetectorCard(
     public String summary() {
         List<String> names = names();
         String first = String.join(", ", names.subList(0, Math.min(NAMED_IN_SUMMARY, names.size())));
-        return names.size() + (names.size() == 1 ? " class: " : " classes: ") + first
+        return names.size()
+                + (names.size() == 1 ? " class: " : " classes: ")
+                + first
                 + (names.size() > NAMED_IN_SUMMARY ? ", ..." : "");
     }
 

@@ -79,7 +79,9 @@ public record ModelCard(
         boolean described = (kind == Kind.DETECTOR) == detector.isPresent();
         checkArgument(described, "detector: a card has this key if its kind is detector, and only then");
         boolean inPython = detector.flatMap(DetectorCard::packages).isPresent();
-        checkArgument(inPython == file.equals(PythonSource.MAIN), "detector.packages: a card has this key if its file is model.py, and only then");
+        checkArgument(
+                inPython == file.equals(PythonSource.MAIN),
+                "detector.packages: a card has this key if its file is model.py, and only then");
         boolean small = patch <= LARGEST_PATCH && dimension <= LARGEST_DIMENSION;
         checkArgument(small, "patch and dimension must be at most %s and %s", LARGEST_PATCH, LARGEST_DIMENSION);
         for (GoldenPair golden : goldens) {
@@ -101,7 +103,19 @@ public record ModelCard(
     public static ModelCard inPython(String name, Origin origin, String sha256, DetectorCard detector) {
         Input unchanged = new Input(List.of(0.0, 0.0, 0.0), List.of(1.0, 1.0, 1.0), 1, Optional.empty());
         return new ModelCard(
-                name, Kind.DETECTOR, origin, PythonSource.MAIN, Optional.of(sha256), Precision.UNKNOWN, unchanged, 0, 0, 0, false, List.of(), Optional.of(detector));
+                name,
+                Kind.DETECTOR,
+                origin,
+                PythonSource.MAIN,
+                Optional.of(sha256),
+                Precision.UNKNOWN,
+                unchanged,
+                0,
+                0,
+                0,
+                false,
+                List.of(),
+                Optional.of(detector));
     }
 
     /**

@@ -1,8 +1,5 @@
 package io.flowcut.activities.propose.api;
 
-import java.util.Optional;
-import io.flowcut.activities.models.python.PythonModels;
-import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
@@ -10,6 +7,8 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.flownet.NetworkFlow;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.python.Interpreter;
+import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -19,6 +18,7 @@ import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.List;
+import java.util.Optional;
 
 /** The networks that the steps of a worker share. They are loaded at their first use. Thread-safe. */
 public record Networks(
@@ -30,11 +30,16 @@ public record Networks(
         PythonModels python) {
     /** @param files where trained models may lie */
     public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files) {
-        return of(runtime, architectures, files, new PythonModels(Interpreter.DEFAULT, runtime.cache(), Optional.empty()));
+        return of(
+                runtime,
+                architectures,
+                files,
+                new PythonModels(Interpreter.DEFAULT, runtime.cache(), Optional.empty()));
     }
 
     /** The same for a process that is set up to run detectors in Python. */
-    public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files, PythonModels python) {
+    public static Networks of(
+            ModelRuntime runtime, List<Trainable> architectures, FileSystem files, PythonModels python) {
         ObjectnessNetwork objectness = new ObjectnessNetwork(runtime);
         return new Networks(
                 runtime,
@@ -42,7 +47,7 @@ public record Networks(
                 new FusionNetwork(runtime),
                 new InstanceNetwork(runtime, objectness),
                 new TrainedModels(runtime, architectures, objectness, files),
- python);
+                python);
     }
 
     /** Checks that a model of the cache is whole and has a device, and says for the log what will run where. */

@@ -78,6 +78,8 @@ public record Stage(
 
     public StepStats run(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         StepStats stats = work.run(keys, frames, host, progress);
-        return stats.with(Stream.concat(models.stream(), stats.models().stream()).distinct().toList());
+        return stats.with(Stream.concat(models.stream(), stats.models().stream())
+                .distinct()
+                .toList());
     }
 }

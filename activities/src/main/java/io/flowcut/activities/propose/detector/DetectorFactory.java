@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.detector;
 
-import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.method.Remedies;
 import io.flowcut.activities.method.Remedy;
@@ -8,6 +7,7 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.flowcut.activities.propose.detector;
 
-import io.flowcut.activities.propose.api.Networks;
-import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
@@ -13,8 +11,10 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.TrainedDetector;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;

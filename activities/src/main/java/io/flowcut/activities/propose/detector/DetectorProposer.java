@@ -1,13 +1,12 @@
 package io.flowcut.activities.propose.detector;
 
-import java.util.ArrayList;
-import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.DetectorClasses;
+import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.propose.api.Networks;
@@ -27,6 +26,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoPlan.Scope;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -142,6 +142,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
                 }
             });
         }
-        return stats.with(opened.stream().flatMap(detector -> detector.ranAs().stream()).toList());
+        return stats.with(
+                opened.stream().flatMap(detector -> detector.ranAs().stream()).toList());
     }
 }

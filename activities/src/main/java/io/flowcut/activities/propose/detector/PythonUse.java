@@ -40,7 +40,11 @@ final class PythonUse implements Detector {
 
     private static ModelUse use(DetectorConfig config, String packages) {
         return new ModelUse(
-                config.name(), config.sha256(), packages, ModelCard.Precision.UNKNOWN.word(), /* randomWeights= */ false);
+                config.name(),
+                config.sha256(),
+                packages,
+                ModelCard.Precision.UNKNOWN.word(),
+                /* randomWeights= */ false);
     }
 
     @Override
@@ -58,7 +62,8 @@ final class PythonUse implements Detector {
     /** This worker's packages may be other ones than those with which the model was tested. */
     @Override
     public List<ModelUse> ranAs() {
-        return lease.model().loaded().map(loaded -> use(config, loaded.packages())).stream().toList();
+        return lease.model().loaded().map(loaded -> use(config, loaded.packages())).stream()
+                .toList();
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.flowcut.activities.models.store.install;
 
-import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.models.python.Adapter;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Architecture;
@@ -14,6 +13,7 @@ import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.models.hub.Snapshot;
 import io.flowcut.activities.models.layers.WeightsFile;
+import io.flowcut.activities.models.python.Adapter;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelCard.Origin;
 import io.flowcut.activities.models.store.TransformersConfig;
@@ -42,13 +42,15 @@ public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress 
 
     /** What says which network a model is. Of a network that FlowCut cannot run, the weights need not come. */
     Snapshot describe(String model) {
-        return hub.get().fetch(model, revision, List.of(TransformersConfig.FILE, TransformersConfig.PREPROCESSOR), progress);
+        return hub.get()
+                .fetch(model, revision, List.of(TransformersConfig.FILE, TransformersConfig.PREPROCESSOR), progress);
     }
 
     /** Whether a model runs in Python, which it does only if FlowCut has an adapter and no network of its own for it. */
     static boolean needsAdapter(Snapshot about) {
         JsonNode config = TransformersConfig.read(about.file(TransformersConfig.FILE));
-        return Architectures.ofType(TransformersConfig.type(config)).isEmpty() && Adapter.of(config).isPresent();
+        return Architectures.ofType(TransformersConfig.type(config)).isEmpty()
+                && Adapter.of(config).isPresent();
     }
 
     /** Brings the checkpoint of such a model into a folder, with its adapter. */

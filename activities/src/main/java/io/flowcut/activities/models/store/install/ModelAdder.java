@@ -2,12 +2,6 @@ package io.flowcut.activities.models.store.install;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
-import java.util.Objects;
-import io.flowcut.activities.models.store.install.PythonFiles.Gathered;
-import io.flowcut.activities.models.hub.Snapshot;
-import io.flowcut.activities.models.store.PythonSource;
-import io.flowcut.activities.models.python.TestedModel;
-import io.flowcut.activities.models.python.Adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -18,13 +12,18 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.detector.DetectorDescription;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.hub.Snapshot;
+import io.flowcut.activities.models.python.Adapter;
+import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelCard.GoldenPair;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ModelFolder.Engine;
+import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
+import io.flowcut.activities.models.store.install.PythonFiles.Gathered;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +32,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -313,8 +313,10 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
                 throw e;
             }
             // One command for all of them spares the user a round for each.
-            String install = trial.python().executable() + " -m pip install " + adapter.get().packages();
-            throw missingModel(source, "it runs in Python, which lacks a package (" + missing.group(1) + "); run: " + install, e);
+            String install = trial.python().executable() + " -m pip install "
+                    + adapter.get().packages();
+            throw missingModel(
+                    source, "it runs in Python, which lacks a package (" + missing.group(1) + "); run: " + install, e);
         }
     }
 

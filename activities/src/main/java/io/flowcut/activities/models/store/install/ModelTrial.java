@@ -2,12 +2,12 @@ package io.flowcut.activities.models.store.install;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
-import io.flowcut.activities.models.python.TestedModel;
-import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.python.Interpreter;
+import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;

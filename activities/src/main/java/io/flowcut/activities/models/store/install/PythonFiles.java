@@ -2,13 +2,13 @@ package io.flowcut.activities.models.store.install;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
-import io.flowcut.activities.models.store.DetectorCard;
-import io.flowcut.activities.models.python.TestedModel;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.python.Adapter;
+import io.flowcut.activities.models.python.TestedModel;
+import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.PythonSource;
@@ -60,7 +60,11 @@ record PythonFiles(FileSystem files, Path folder) {
 
     private Gathered ofFile(Location source) throws IOException {
         copy(source, PythonSource.MAIN);
-        return new Gathered(Location.stem(source.name()), ModelCard.Origin.unknown(source.toString()), TestedModel.MIN_SCORE, Optional.empty());
+        return new Gathered(
+                Location.stem(source.name()),
+                ModelCard.Origin.unknown(source.toString()),
+                TestedModel.MIN_SCORE,
+                Optional.empty());
     }
 
     private Gathered ofFolder(Location source, Optional<ModelCard> card) throws IOException {
@@ -104,13 +108,22 @@ record PythonFiles(FileSystem files, Path folder) {
         } else {
             throw missingModel(origin.source(), "has no " + WEIGHTS + "; other formats of weights can hold code");
         }
-        return with(adapter, name, new ModelCard.Origin(
-                type, origin.source(), origin.licence(), digest, OptionalLong.empty(), /* unverified= */ false));
+        return with(
+                adapter,
+                name,
+                new ModelCard.Origin(
+                        type,
+                        origin.source(),
+                        origin.licence(),
+                        digest,
+                        OptionalLong.empty(),
+                        /* unverified= */ false));
     }
 
     private void copyShards(String source, Function<String, Optional<Location>> published) throws IOException {
         JsonNode shards = TransformersConfig.read(folder.resolve(INDEX)).path("weight_map");
-        for (String shard : shards.valueStream().map(JsonNode::asText).distinct().toList()) {
+        for (String shard :
+                shards.valueStream().map(JsonNode::asText).distinct().toList()) {
             if (!ModelCard.isName(shard) || !shard.endsWith(".safetensors") || !copyIfPresent(published, shard)) {
                 throw missingModel(source, INDEX + " names " + shard + ", which is no safetensors file beside it");
             }

@@ -213,7 +213,7 @@ class ModelAdderTest {
                 "a.pt|no model that PyTorch can load",
                 "a.onnx|no model that OnnxRuntime can load",
                 "a.pth|weights alone are no model",
-                "a.txt|not a .pt, .onnx or model folder",
+                "a.txt|not a .py, .pt, .onnx or model folder",
             })
     void whatIsNoModelIsRefusedInOneLine(String name, String cause) throws IOException {
         Path file = Files.writeString(work.resolve(name), "this is no model, whatever its name says");

@@ -49,7 +49,8 @@ class ShardedHubModelTest {
     private ModelCard fetch() throws IOException {
         HubOptions offline = HubOptions.of(
                 Map.of("HF_HOME", cache.toString(), "HF_HUB_CACHE", cache.toString(), "HF_HUB_OFFLINE", "1"));
-        return new HubModels(() -> new HuggingFaceHub(offline), COMMIT, Progress.NONE).fetch("someone/sharded", folder);
+        HubModels hub = new HubModels(() -> new HuggingFaceHub(offline), COMMIT, Progress.NONE);
+        return hub.fetch(hub.describe("someone/sharded"), folder);
     }
 
     @Test

@@ -1,0 +1,296 @@
+package io.flowcut.activities.models.python;
+
+import static io.flowcut.activities.testing.PythonModelFiles.noted;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.python.PythonDetector.Gives;
+import io.flowcut.activities.models.store.PythonSource;
+import io.flowcut.activities.objects.BinaryMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Box;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PythonDetectorTest {
+    private static final List<RgbImage> IMAGE = List.of(Pictures.moving(80, 50, 0, 0, 0));
+
+    @TempDir
+    Path folder;
+
+    private Path file;
+    private Path journal;
+    private Interpreter python;
+    private final List<PythonDetector> opened = new ArrayList<>();
+
+    @BeforeEach
+    void findPython() {
+        python = new Interpreter(PythonModelFiles.python(), "cpu", 0, Duration.ofMinutes(1));
+        file = folder.resolve("mine.py");
+        journal = folder.resolve("journal");
+    }
+
+    @AfterEach
+    void close() {
+        opened.forEach(PythonDetector::close);
+    }
+
+    private PythonDetector open(Path path) {
+        PythonSource source = new PythonSource(path);
+        PythonDetector detector = new PythonDetector(python, source, source.digest(), List.of("cat", "dog"));
+        opened.add(detector);
+        return detector;
+    }
+
+    private PythonDetector of(String code) throws IOException {
+        return open(Files.writeString(file, code));
+    }
+
+    /** A model whose third line gives the results. */
+    private PythonDetector returning(String results) throws IOException {
+        return of("import types, numpy as np\ndef load(device, classes):\n    return lambda images: " + results);
+    }
+
+    private PythonDetector square(String beforeBatch) throws IOException {
+        return of(PythonModelFiles.square(journal, beforeBatch));
+    }
+
+    private static AbstractThrowableAssert<?, ?> assertFails(PythonDetector detector, ErrorType type) {
+        return assertThatThrownBy(() -> detector.detectAll(IMAGE))
+                .isInstanceOfSatisfying(
+                        FlowCutException.class,
+                        e -> assertThat(e.type()).as(e.getMessage()).isEqualTo(type));
+    }
+
+    @Test
+    void theModelGetsRgbArraysAndItsMasksComeBackPixelForPixel() throws IOException {
+        Random random = new Random(1);
+        List<RgbImage> images = new ArrayList<>();
+        for (Box part : List.of(new Box(0, 0, 37, 23), new Box(5, 0, 9, 23), new Box(30, 20, 7, 3))) {
+            byte[] pixels = new byte[3 * 37 * 23];
+            random.nextBytes(pixels);
+            for (int i = 0; i < 37 * 23; i++) {
+                pixels[3 * i] = (byte) (part.meets(new Box(i % 37, i / 37, 1, 1)) && random.nextInt(4) > 0 ? 200 : 0);
+            }
+            images.add(new RgbImage(37, 23, pixels));
+        }
+
+        List<List<FrameObject>> found = returning(
+                        "[dict(xyxy=[[0, 0, 1, 1]], confidence=[0.7], class_id=[1], mask=image[None, :, :, 0]) for image in images]")
+                .detectAll(images);
+
+        for (int i = 0; i < images.size(); i++) {
+            byte[] pixels = images.get(i).pixels();
+            assertThat(found.get(i))
+                    .extracting(FrameObject::mask, FrameObject::score, FrameObject::category, FrameObject::boxOnly)
+                    .containsExactly(tuple(
+                            Rle.encode(BinaryMask.where(37, 23, at -> pixels[3 * at] != 0)), 0.7, "dog", false));
+        }
+    }
+
+    @Test
+    void boxesAreClippedAndSortedAndThoseThatAreWeakOrOutsideAreLeftOut() throws IOException {
+        PythonDetector detector = returning("[types.SimpleNamespace(mask=None, class_id=np.array([0, 1, 0, 0]),"
+                + " xyxy=np.array([[-5, 10.4, 20.6, 99], [1, 2, 3, 4], [1, 2, 3, 4], [90, 0, 99, 9]]),"
+                + " confidence=np.array([0.5, 0.75, 0.01, 0.9]))]");
+
+        assertThat(detector.detectAll(IMAGE).get(0))
+                .allMatch(FrameObject::boxOnly)
+                .extracting(one -> one.mask().box(), FrameObject::category)
+                .containsExactly(tuple(new Box(1, 2, 2, 2), "dog"), tuple(new Box(0, 10, 21, 40), "cat"));
+        assertThat(detector.test()).isEqualTo(Gives.BOXES);
+    }
+
+    @Test
+    void aResultWithoutObjectsShowsMasksOnlyIfItHasThatField() throws IOException {
+        assertThat(returning("[dict(xyxy=[], confidence=[], class_id=[], mask=[])]")
+                        .test())
+                .isEqualTo(Gives.MASKS);
+        assertThat(returning("[dict(xyxy=[], confidence=[], class_id=[])]").test())
+                .isEqualTo(Gives.UNKNOWN);
+    }
+
+    @Test
+    void aModelWithClassesGetsTheseInPlaceOfTheWordsAndIsLoadedOnce() throws IOException {
+        PythonDetector detector = of(PythonModelFiles.square(journal, "pass") + "CLASSES = ['forklift', 'pallet']");
+
+        detector.detectAll(IMAGE);
+
+        assertThat(detector.detectAll(IMAGE).get(0))
+                .extracting(FrameObject::category)
+                .containsExactly("forklift");
+        assertThat(noted(journal, "load")).singleElement().asString().endsWith(" cpu forklift,pallet");
+        assertThat(detector.loaded().orElseThrow().takesWords()).isFalse();
+        assertThat(detector.loaded().orElseThrow().packages()).matches("Python 3[\\d.]+, numpy [\\d.]+");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            None | the function must return a list of results, but returns NoneType
+            [] | the function returns 0 results for 1 images
+            [dict(boxes=[])] | a result of the type dict has no xyxy
+            [dict(xyxy=[1, 2, 3, 4], confidence=[1], class_id=[0])] | xyxy has the shape (4,), but must have (N, 4)
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[], class_id=[0])] | confidence has the shape (0,), but must have (1,)
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[87], class_id=[0])] | confidence must be from 0 to 1, but is 87
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[np.nan], class_id=[0])] | confidence has a value that is not finite
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[2])] | class_id must be a whole number from 0 to 1, but is 2
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=["cat"])] | class_id is no array of numbers
+            [dict(xyxy=[[9, 9, 3, 4]], confidence=[1], class_id=[0])] | xyxy must be left, top, right and bottom
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], mask=np.ones((50, 80)))] | mask must have the shape (1, 50, 80)
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], mask=np.ones((1, 80, 50)))] | each mask must have the shape (50, 80)
+            """)
+    void aWrongResultNamesTheFileTheLineAndTheCause(String results, String cause) throws IOException {
+        assertFails(returning(results), ErrorType.MISSING_MODEL).hasMessageStartingWith(file + ":3: " + cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            import json\\ndef load(device, classes):\\n    json.loads("{") | :3: JSONDecodeError: Expecting property name
+            def load(device, classes):\\n    raise SystemExit("no weights") | :2: SystemExit: no weights
+            x = 1\\ndef load(device, classes) | :2: SyntaxError
+            def load():\\n    pass | :1: TypeError: load() takes 0 positional arguments
+            def load(device, classes):\\n    pass | :1: load must return a function, but returns NoneType
+            x = 1 | : it has no function load(device, classes)
+            CLASSES = "cat" | : CLASSES must be a list of names
+            """)
+    void aModelThatDoesNotLoadNamesTheFileTheLineAndTheCause(String code, String cause) throws IOException {
+        assertFails(of(code.replace("\\n", "\n")), ErrorType.MISSING_MODEL).hasMessageStartingWith(file + cause);
+    }
+
+    @Test
+    void aMissingPackageGetsItsPipCommand() throws IOException {
+        assertFails(of("import skimage.measure"), ErrorType.MISSING_MODEL)
+                .hasMessageContaining(python.executable() + " -m pip install scikit-image");
+    }
+
+    @Test
+    void onlyAFolderCanReadWhatLiesBesideItsCodeAndNothingIsWrittenThere() throws IOException {
+        Path model = Files.createDirectory(folder.resolve("forklifts"));
+        Files.writeString(model.resolve("names.txt"), "forklift");
+        Files.writeString(model.resolve("helper.py"), "NAMES = open('names.txt').read().split()");
+        Files.writeString(
+                model.resolve("model.py"),
+                PythonModelFiles.square(journal, "pass") + "from helper import NAMES as CLASSES");
+
+        assertThat(open(model).detectAll(IMAGE).get(0))
+                .extracting(FrameObject::category)
+                .containsExactly("forklift");
+        assertThat(model.resolve("__pycache__")).doesNotExist();
+        assertFails(open(model.resolve("model.py")), ErrorType.MISSING_MODEL)
+                .hasMessageEndingWith("a model that reads files beside it must be a folder with model.py");
+    }
+
+    @Test
+    void whatAModelPrintsOrReadsDisturbsNothing() throws IOException {
+        PythonDetector detector = square(
+                "print('x' * 300_000, end=''); os.write(1, b'\\xff{}\\n'); os.system('echo from a child'); sys.stdin.read()");
+
+        assertThat(detector.detectAll(IMAGE))
+                .isEqualTo(detector.detectAll(IMAGE))
+                .singleElement()
+                .satisfies(objects -> assertThat(objects).hasSize(1));
+    }
+
+    @Test
+    void anExceptionOnAnImageIsFinalForThatStepAndTheModelStaysLoaded() throws IOException {
+        PythonDetector detector = square("assert not first_time('fault'), 'too dark'");
+
+        assertFails(detector, ErrorType.BAD_MODEL)
+                .hasMessage(file + ":" + PythonModelFiles.LINE_BEFORE_BATCH + ": AssertionError: too dark");
+        assertThat(detector.detectAll(IMAGE).get(0)).hasSize(1);
+        assertThat(noted(journal, "load")).hasSize(1);
+    }
+
+    @Test
+    void aCrashCostsOneCallAndEndsWhatTheModelHasStarted() throws Exception {
+        PythonDetector detector = square(
+                "if first_time('crash'): note(f'child {os.fork() or time.sleep(600)}'); print('last words'); ctypes.string_at(0)");
+
+        assertFails(detector, ErrorType.MODEL_CRASHED).hasMessageContainingAll("SIGSEGV", "last words");
+        assertThat(detector.detectAll(IMAGE).get(0)).hasSize(1);
+        assertThat(noted(journal, "load")).hasSize(2);
+        assertThat(noted(journal, "child")).hasSize(1).noneMatch(PythonModelFiles::runs);
+    }
+
+    @Test
+    @Tag("slow")
+    void aHangInNativeCodeCostsOneCall() throws IOException {
+        python = new Interpreter(python.executable(), "cpu", 0, Duration.ofSeconds(5));
+        // PyDLL keeps the interpreter's lock, so no thread of that process could end it.
+        PythonDetector detector = square("if first_time('hang'): ctypes.PyDLL(None).sleep(600)");
+
+        assertFails(detector, ErrorType.MODEL_CRASHED).hasMessageContaining("no answer for 5 s on an image");
+        assertThat(noted(journal, "load")).hasSize(1).noneMatch(PythonModelFiles::runs);
+        assertThat(detector.detectAll(IMAGE).get(0)).hasSize(1);
+    }
+
+    @Test
+    void aFullGpuHalvesTheBatchWithoutAnotherLoad() throws IOException {
+        PythonDetector detector =
+                square("if len(images) > 5: raise RuntimeError('CUDA out of memory. Tried to allocate 2 GiB')");
+
+        assertThat(detector.batch().run(Collections.nCopies(16, IMAGE.get(0)), detector::detectAll))
+                .hasSize(16);
+        assertThat(noted(journal, "batch")).containsExactly("4", "4", "4", "4");
+        assertThat(noted(journal, "load")).hasSize(1);
+    }
+
+    @Test
+    void aCudaErrorGetsANewProcess() throws IOException {
+        PythonDetector detector =
+                square("if first_time('fault'): raise RuntimeError('CUDA error: an illegal memory access')");
+
+        assertFails(detector, ErrorType.DEVICE);
+        assertThat(detector.detectAll(IMAGE).get(0)).hasSize(1);
+        assertThat(noted(journal, "load")).hasSize(2);
+    }
+
+    @Test
+    void aGpuIsNamedAsPyTorchNamesIt() throws IOException {
+        python = new Interpreter(python.executable(), "gpu:1", 0, python.timeout());
+
+        square("pass").test();
+
+        assertThat(noted(journal, "load")).singleElement().asString().contains(" cuda:1 ");
+    }
+
+    @Test
+    void filesThatHaveChangedAreNotRun() throws IOException {
+        PythonDetector detector = square("pass");
+        Files.writeString(file, PythonModelFiles.square(journal, "print()"));
+
+        assertFails(detector, ErrorType.MISSING_MODEL).hasMessageStartingWith(file + ": has changed");
+        assertThat(journal).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no-such-python, cannot be started", "false, before it ran a model"})
+    void withoutPythonTheModelIsNotHere(String executable, String cause) throws IOException {
+        python = new Interpreter(executable, "cpu", 0, python.timeout());
+
+        assertFails(square("pass"), ErrorType.MISSING_MODEL)
+                .isInstanceOf(ModelNotHere.class)
+                .hasMessageContainingAll("models.python", cause);
+    }
+}

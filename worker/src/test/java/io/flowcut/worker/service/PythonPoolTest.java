@@ -1,0 +1,148 @@
+package io.flowcut.worker.service;
+
+import static io.flowcut.activities.testing.PythonModelFiles.noted;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.api.LabelRequest;
+import io.flowcut.workflows.api.LabelResult;
+import io.temporal.client.WorkflowOptions;
+import io.temporal.client.WorkflowStub;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real Temporal service on which only some workers have Python and a model. */
+@Tag("slow")
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class PythonPoolTest {
+    @TempDir
+    Path folder;
+
+    private Path journal;
+    private Path model;
+    private String python;
+
+    @BeforeEach
+    void findPython() {
+        python = "--set=models.python=" + PythonModelFiles.python();
+        journal = folder.resolve("journal");
+        model = folder.resolve("model.py");
+    }
+
+    /** By default, a process of this cluster has neither models nor Python. */
+    private Cluster cluster(RealTemporal server) {
+        return new Cluster(server, folder)
+                .with("FLOWCUT_MODELS_CACHE", folder.resolve("no-models").toString())
+                .with("FLOWCUT_MODELS_PYTHON", "no-such-python");
+    }
+
+    private String poolCache() {
+        return "--set=models.cache=" + folder.resolve("pool-models");
+    }
+
+    private void addToPool(Cluster cluster) {
+        Cluster.Run added = cluster.run("models", "add", model.toString(), "--name", "forklifts", python, poolCache());
+        assertThat(added.exitCode()).as(added.err()).isZero();
+    }
+
+    private static JsonNode summary(Path out) throws IOException {
+        return Json.COMPACT.readTree(out.resolve("run.json").toFile());
+    }
+
+    @Test
+    void aJobWaitsForThePoolThatHasItsModelAndOutlivesAKilledWorkerWhoseModelDoesNot() throws Exception {
+        Path videos = Cluster.videos(folder, 1, 16);
+        // PyDLL keeps the interpreter's lock, so the model could not end by itself.
+        String hang = "if not is_test_image and first_time('hang here'): ctypes.PyDLL(None).sleep(600)";
+        Files.writeString(model, PythonModelFiles.square(journal, hang));
+        try (RealTemporal server = RealTemporal.start(folder);
+                Cluster cluster = cluster(server)) {
+            addToPool(cluster);
+            cluster.workerInThisProcess("--queues", "cpu,gpu");
+            String job = cluster.submit(videos, "--detector", model.toString(), "--classes", "forklift", python);
+            String digest = Sha256.of(model);
+            Cluster.eventually(
+                    () -> assertThat(cluster.run("status", job, "--json").out())
+                            .contains("waits for a worker with the model model.py (SHA-256 " + digest + ")"));
+
+            ProgramProcess doomed = cluster.worker("--queues", "gpu", python, poolCache());
+            Cluster.eventually(() -> assertThat(noted(journal, "hang")).isNotEmpty());
+            List<String> loads = noted(journal, "load");
+            String hanging = loads.get(loads.size() - 1);
+            assertThat(PythonModelFiles.runs(hanging)).isTrue();
+            doomed.kill();
+            Cluster.eventually(() -> assertThat(PythonModelFiles.runs(hanging)).isFalse());
+            cluster.worker("--queues", "gpu", python, poolCache());
+
+            Cluster.Run result = cluster.result(job);
+
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(noted(journal, "load")).hasSize(loads.size() + 1);
+            assertThat(summary(cluster.out()).at("/counts/tracks").asInt()).isOne();
+            assertThat(summary(cluster.out()).at("/models/0/sha256").asText()).isEqualTo(digest);
+        }
+    }
+
+    private LabelResult request(RealTemporal server, Path videos, String out, Map<String, Object> settings) {
+        WorkflowStub job = server.client()
+                .newUntypedWorkflowStub(
+                        "LabelVideos",
+                        WorkflowOptions.newBuilder()
+                                .setWorkflowId(UUID.randomUUID().toString())
+                                .setTaskQueue(TaskQueues.CPU)
+                                .build());
+        job.start(
+                new LabelRequest(List.of(videos.toString()), folder.resolve(out).toString()).with(settings));
+        return job.getResult(LabelResult.class);
+    }
+
+    @Test
+    void aRequestGetsAModelThatAWorkerHasAddedAndNoOtherCode() throws Exception {
+        Path videos = Cluster.videos(folder, 1, 12);
+        Files.writeString(model, PythonModelFiles.square(journal, "pass") + "CLASSES = ['forklift']");
+        Path otherJournal = folder.resolve("other-journal");
+        Path other = Files.createDirectory(folder.resolve("other"));
+        Files.writeString(other.resolve("model.py"), PythonModelFiles.square(otherJournal, "pass") + "note('run')");
+        String otherDigest = Sha256.of(other.resolve("model.py"));
+        try (RealTemporal server = RealTemporal.start(folder);
+                Cluster cluster = cluster(server)) {
+            addToPool(cluster);
+            String card = Files.readString(folder.resolve("pool-models/forklifts/card.json"));
+            Files.writeString(other.resolve("card.json"), card.replace(Sha256.of(model), otherDigest));
+            cluster.workerInThisProcess("--queues", "cpu", python);
+            cluster.workerInThisProcess("--queues", "gpu", python, poolCache());
+
+            request(server, videos, "named", Map.of("detector.model", "forklifts"));
+
+            assertThat(summary(folder.resolve("named")).get("labelledBy").asText())
+                    .startsWith("detector forklifts (SHA-256 " + Sha256.of(model) + "; Python 3.");
+            assertThat(summary(folder.resolve("named"))
+                            .at("/classes/tracks/forklift")
+                            .asInt())
+                    .isOne();
+            for (Path path : List.of(other, other.resolve("model.py"))) {
+                assertThatThrownBy(() -> request(server, videos, "refused", Map.of("detector.model", path.toString())))
+                        .hasStackTraceContaining("a worker runs no code that a request names");
+            }
+            Map<String, Object> pinned = Map.of("detector.model", other.toString(), "detector.sha256", otherDigest);
+            assertThatThrownBy(() -> request(server, videos, "refused", pinned))
+                    .hasStackTraceContaining("no worker has started with a model in Python that has " + otherDigest);
+            assertThat(otherJournal).doesNotExist();
+        }
+    }
+}
