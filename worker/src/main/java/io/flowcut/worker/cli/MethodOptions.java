@@ -1,5 +1,9 @@
 package io.flowcut.worker.cli;
 
+import java.util.stream.Stream;
+import io.flowcut.activities.models.store.PythonSource;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
@@ -123,12 +127,19 @@ final class MethodOptions {
 
     /** A model's file or folder by a path that other workers understand as well. */
     static String forAllWorkers(String model) {
-        boolean folder = !model.contains(":")
-                && (model.contains("/")
-                        || Files.isDirectory(Path.of(model))
-                        || model.equals(ModelDescription.GRAPH)
-                        || (model.endsWith(".py") && Files.exists(Path.of(model))));
-        return folder ? Path.of(model).toAbsolutePath().normalize().toString() : model;
+        boolean isPath = !model.contains(":") && (model.contains("/") || liesHere(model));
+        return isPath ? Path.of(model).toAbsolutePath().normalize().toString() : model;
+    }
+
+    /** The folder of a checkpoint of transformers is no model itself, and flowcut models add gives its name to the one in the cache. */
+    private static boolean liesHere(String name) {
+        Path path = Path.of(name);
+        if (!Files.isDirectory(path)) {
+            return name.equals(ModelDescription.GRAPH) || (name.endsWith(".py") && Files.exists(path));
+        }
+        return !TransformersConfig.isCheckpoint(path)
+                || Stream.of(ModelFolder.CARD, ModelDescription.FILE, PythonSource.MAIN)
+                        .anyMatch(file -> Files.exists(path.resolve(file)));
     }
 
     /** An empty setting would turn a feature off without a word. */

@@ -30,7 +30,7 @@ public record Adapter(String file, String packages, double minScore) {
     /** The files that transformers reads beside config.json and the weights. None of them is code. */
     public static final List<String> PROCESSOR_FILES = List.of(
             TransformersConfig.PREPROCESSOR,
-            "processor_config.json",
+            TransformersConfig.PROCESSOR,
             "tokenizer.json",
             "tokenizer_config.json",
             "special_tokens_map.json",

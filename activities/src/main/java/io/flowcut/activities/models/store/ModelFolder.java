@@ -74,7 +74,8 @@ public record ModelFolder(Path path, ModelCard card, Engine engine) {
         }
         Path cardFile = folder.resolve(CARD);
         if (!isModelFolder(folder)) {
-            throw missingModel(cardFile, "no such file, so this is no model folder");
+            String remedy = TransformersConfig.isCheckpoint(folder) ? "; run: flowcut models add " + folder : "";
+            throw missingModel(cardFile, "no such file, so this is no model folder" + remedy);
         }
         ModelCard card = ModelCard.read(read(cardFile, LARGEST_CARD), cardFile.toString());
         Engine engine = Engine.of(card.file())

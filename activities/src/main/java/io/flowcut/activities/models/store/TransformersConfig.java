@@ -17,6 +17,9 @@ public final class TransformersConfig {
     /** The file beside it that says how images are resized and normalised. */
     public static final String PREPROCESSOR = "preprocessor_config.json";
 
+    /** Where newer versions of transformers say that, for a model that also takes text. */
+    public static final String PROCESSOR = "processor_config.json";
+
     private TransformersConfig() {}
 
     /** @throws FlowCutException of type BadInput when it cannot be read */
@@ -26,6 +29,12 @@ public final class TransformersConfig {
         } catch (IOException e) {
             throw FlowCutException.badInput(file.toString(), "cannot be read: " + e.getMessage());
         }
+    }
+
+    /** Whether a folder is one that transformers has saved. A training's output has a config.json too, but no processor. */
+    public static boolean isCheckpoint(Path folder) {
+        return Files.exists(folder.resolve(FILE))
+                && (Files.exists(folder.resolve(PREPROCESSOR)) || Files.exists(folder.resolve(PROCESSOR)));
     }
 
     public static JsonNode beside(Path weights) {
