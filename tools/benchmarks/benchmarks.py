@@ -166,7 +166,8 @@ def review_speed(runs: Runs) -> Iterator[str]:
 
 def python_handover(runs: Runs) -> Iterator[str]:
     only = ("-Dtest=HandoverBenchmark", "-Dtests=all", "-Dsurefire.failIfNoSpecifiedTests=false")
-    yield from printed("./mvnw", "-q", "-B", "-pl", "activities", "-am", "test", *only, f"-Dflowcut.python={sys.executable}")
+    python = f"-Dflowcut.python={sys.executable}"
+    yield from printed("./mvnw", "-q", "-B", "-pl", "activities", "-am", "test", *only, python)
 
 
 def street_python(runs: Runs) -> Iterator[str]:

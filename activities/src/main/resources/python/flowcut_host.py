@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import contextlib
+import ctypes
 import fcntl
 import importlib.metadata
 import json
@@ -19,7 +20,7 @@ import signal
 import sys
 import traceback
 import types
-from collections.abc import Callable, Mapping, Sized
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn
 
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 
 # FlowCut skips what comes before this line, such as the output of a wrapper script.
 GREETING = b"\nflowcut-host\n"
+
+PR_SET_PDEATHSIG = 1
 
 PIP_NAMES = {"cv2": "opencv-python-headless", "PIL": "pillow", "sklearn": "scikit-learn", "skimage": "scikit-image"}
 
@@ -201,7 +204,7 @@ def encode(result: object, size: tuple[int, ...], classes: int, floor: float) ->
     scores = numbers(result, "confidence", (len(boxes),))
     ids = numbers(result, "class_id", (len(boxes),))
     masks = field(result, "mask")
-    if masks is not None and not (isinstance(masks, Sized) and len(masks) == len(boxes)):
+    if masks is not None and not (hasattr(masks, "__len__") and len(masks) == len(boxes)):
         raise ContractError(f"mask must have the shape {(len(boxes), *size)}, with one mask for each box")
     objects = []
     for index, box in enumerate(boxes.tolist()):
@@ -311,6 +314,9 @@ def main() -> None:
         os.setpgid(child, 0)
     if child:
         supervise(child)
+    if sys.platform == "linux":
+        # Should somebody kill the supervising process, the kernel ends this one.
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
     serve()
 
 

@@ -190,7 +190,8 @@ def yolo(name, images):
     for layer in network.modules():
         if isinstance(layer, torch.nn.BatchNorm2d):
             layer.momentum = 1
-    network.train()(torch.stack([torch.tensor(np.array(image.resize((640, 384)))).permute(2, 0, 1) / 255 for image in images]))
+    pixels = torch.tensor(np.stack([image.resize((640, 384)) for image in images]))
+    network.train()(pixels.permute(0, 3, 1, 2) / 255)
     for branch in network.model[-1].cv3:
         branch[-1].bias.fill_(-5)
     model.save(OUT / f"{name}.pt")

@@ -1,8 +1,7 @@
 package io.flowcut.worker.cli;
 
-import java.util.stream.Stream;
-import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.workflows.error.FlowCutException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** How objects are found and named. */

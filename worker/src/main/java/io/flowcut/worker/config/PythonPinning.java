@@ -75,9 +75,12 @@ public final class PythonPinning {
 
     private FlowCutConfig allowNamed() {
         Optional<PythonSource> file = namedFile();
-        // With a shared store, this machine may only submit the job, and need not have Python.
-        Optional<PythonSource> source =
-                file.or(() -> inCache().filter(any -> catalog.isEmpty()).map(ModelFolder::pythonSource));
+        if (file.isEmpty() && catalog.isPresent()) {
+            // With a shared store, this machine may only submit the job, and need not have Python.
+            inCache().ifPresent(model -> catalog.get().addByDigest(model.card()));
+            return config;
+        }
+        Optional<PythonSource> source = file.or(() -> inCache().map(ModelFolder::pythonSource));
         if (source.isEmpty()) {
             return config;
         }

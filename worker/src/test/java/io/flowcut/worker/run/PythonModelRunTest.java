@@ -133,6 +133,15 @@ class PythonModelRunTest {
     }
 
     @Test
+    void aCheckpointThatWasNotAddedGetsTheCommandThatAddsIt() throws IOException {
+        Path checkpoint = Files.createDirectory(folder.resolve("owl"));
+        Files.writeString(checkpoint.resolve("config.json"), "{\"model_type\": \"owlv2\"}");
+        Files.writeString(checkpoint.resolve("processor_config.json"), "{}");
+
+        assertThat(label(checkpoint, "--classes=cat").err()).contains("run: flowcut models add " + checkpoint);
+    }
+
+    @Test
     void appendingLabelsAKnownVideoAgainOnlyWhenItsModelWasReplaced() throws IOException {
         succeed(run("models", "add", model, "--name", "cats"));
         succeed(label("cats", "--classes=cat", "--append"));
@@ -184,13 +193,16 @@ class PythonModelRunTest {
         for (int i = 0; i < 3; i++) {
             Files.move(Outputs.clip(folder.resolve("clip-" + i), 4 + i), videos.resolve("video-" + i));
         }
-        Object[] command = {"label", videos, "--out", out, "--detector", model, "--classes=cat"};
-        write("if not is_test_image: return []");
+        Object[] command = {
+            "label", videos, "--out", out, "--detector", model, "--classes=cat", "--set=dataset.parallelism=1"
+        };
+        write("if not is_test_image: note('wrong result'); return []");
 
         Outputs.Run wrong = run(command);
 
         assertThat(wrong.exitCode()).isOne();
         assertThat(wrong.err()).contains("flowcut: " + model + ":21: the function returns 0 results");
+        assertThat(noted(journal, "wrong")).hasSize(1);
 
         write("assert is_test_image or not first_time('fault')");
 
@@ -202,8 +214,7 @@ class PythonModelRunTest {
     void tilesAndMotionWorkAsWithAnyDetector() throws IOException {
         Files.writeString(model, Files.readString(model) + "CLASSES = ['cat']");
 
-        Outputs.Run run =
-                succeed(label(model, "--set=detector.tiles=2", "--set=detector.withMotion=true"));
+        Outputs.Run run = succeed(label(model, "--set=detector.tiles=2", "--set=detector.withMotion=true"));
 
         assertThat(run.json().get("labelledBy").asText())
                 .startsWith("detector mine.py (")

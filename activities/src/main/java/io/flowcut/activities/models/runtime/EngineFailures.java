@@ -20,7 +20,6 @@ public final class EngineFailures {
             "can't allocate memory",
             "failed to allocate memory",
             "bad_alloc",
-            "resource_exhausted",
             "cudaerrormemoryallocation",
             "status_alloc_failed",
             "is smaller than requested bytes");

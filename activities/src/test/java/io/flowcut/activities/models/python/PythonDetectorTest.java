@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -243,6 +245,15 @@ class PythonDetectorTest {
         assertFails(detector, ErrorType.MODEL_CRASHED).hasMessageContaining("no answer for 5 s on an image");
         assertThat(noted(journal, "load")).hasSize(1).noneMatch(PythonModelFiles::runs);
         assertThat(detector.detectAll(IMAGE).get(0)).hasSize(1);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aModelThatHangsEndsAlsoWhenItsSupervisorIsKilled() throws IOException {
+        PythonDetector detector = square("os.kill(os.getppid(), 9); ctypes.PyDLL(None).sleep(600)");
+
+        assertFails(detector, ErrorType.MODEL_CRASHED).hasMessageContaining("SIGKILL");
+        assertThat(noted(journal, "load")).hasSize(1).noneMatch(PythonModelFiles::runs);
     }
 
     @Test

@@ -9,12 +9,15 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.hub.Progress;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.store.install.ModelAdder.Added;
 import io.flowcut.activities.models.store.install.ModelAdder.Request;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
+import io.flowcut.activities.testing.PythonModelFiles;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.testing.TinyModels;
@@ -280,6 +283,33 @@ class ModelAdderTest {
         adder.add(forced(file));
         assertThat(old).doesNotExist();
         assertThat(young).exists();
+    }
+
+    @Test
+    void codeFromS3RunsOnlyOnceItsDigestIsRight() throws Exception {
+        Interpreter python = new Interpreter(PythonModelFiles.python(), "cpu", 0, Interpreter.DEFAULT.timeout());
+        Path journal = work.resolve("journal");
+        Path folder = Files.createDirectories(work.resolve("given/weights")).getParent();
+        Files.writeString(folder.resolve("weights/names.txt"), "forklift");
+        Files.writeString(
+                folder.resolve("model.py"),
+                PythonModelFiles.square(journal, "pass") + "CLASSES = open('weights/names.txt').read().split()");
+        PythonSource source = new PythonSource(folder);
+        try (S3Server server = new S3Server(work.resolve("s3"));
+                AnyFiles files = new AnyFiles(server.options("", work))) {
+            ModelTrial trial = new ModelTrial("cpu", FlowConfig.DEFAULT, FeaturesConfig.DEFAULT, python);
+            adder = new ModelAdder(cache, files, trial, adder.hub());
+            Location there = Location.of("s3://" + S3Server.BUCKET + "/models/forklifts");
+            source.files().forEach((name, file) -> files.copy(Location.of(file), there.resolve(name)));
+            assertRefused(request(there.uri(), Optional.empty()), "no digest vouches for it");
+            assertThat(journal).doesNotExist();
+
+            ModelCard card = adder.add(request(there.uri(), Optional.of(source.digest())))
+                    .card();
+
+            assertThat(card.detector().orElseThrow().classes()).containsExactly("forklift");
+            assertThat(cache.find("forklifts").actualDigest()).isEqualTo(source.digest());
+        }
     }
 
     @Test
