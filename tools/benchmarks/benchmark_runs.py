@@ -1,6 +1,8 @@
 """The labelling jobs and trainings behind the numbers and images of the documents."""
 
+import hashlib
 import json
+import os
 import shutil
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -10,7 +12,7 @@ from benchmark_copies import COPIES, write_copy
 from benchmark_generated import GENERATED, write_generated
 from benchmark_inputs import write_examples, write_prompts
 from benchmark_sets import SETS
-from measure import flowcut
+from measure import FLOWCUT, Cost, flowcut
 
 SAM = "facebook/sam2.1-hiera-tiny"
 DETR = "facebook/detr-resnet-50"
@@ -89,11 +91,27 @@ class Runs:
 
     data: Path
     out: Path
+    program: str = FLOWCUT
+    # None stands for the environment of this process.
+    environment: dict[str, str] | None = None
     made: set[Path] = field(default_factory=set)
+
+    def by(self, program: str) -> "Runs":
+        """The same runs by another version. It shares no stored step or model, and gets no setting that is on trial."""
+        out = self.out / "against" / hashlib.sha256(os.fsencode(Path(program).resolve())).hexdigest()[:8]
+        environment = {
+            name: value
+            for name, value in os.environ.items()
+            if not name.startswith("FLOWCUT_") or name.startswith(("FLOWCUT_JAVA_", "FLOWCUT_MODELS_"))
+        }
+        return Runs(self.data, out, program, environment | {"FLOWCUT_MODELS_CACHE": str(out / "models")})
+
+    def flowcut(self, *arguments: object) -> Cost:
+        return flowcut(*arguments, program=self.program, environment=self.environment)
 
     def download(self, model: str) -> None:
         if not (self.out / "models" / Path(model).name).exists():
-            flowcut("models", "add", model)
+            self.flowcut("models", "add", model)
 
     def clips(self, name: str) -> Path:
         """The folder with the videos and the ground truth of a run."""
@@ -107,8 +125,9 @@ class Runs:
         dataset, training = self.out / teacher / "dataset", self.out / teacher / kind
         if training not in self.made:
             self.made.add(training)
-            flowcut("dataset", "assemble", self.labels(teacher), "--out", dataset, "--set", "assembly.valShare=0", "-q")
-            flowcut("train", "--data", dataset, "--out", training, *TRAININGS[kind].split(), "-q")
+            labels = self.labels(teacher)
+            self.flowcut("dataset", "assemble", labels, "--out", dataset, "--set", "assembly.valShare=0", "-q")
+            self.flowcut("train", "--data", dataset, "--out", training, *TRAININGS[kind].split(), "-q")
         return training / "model"
 
     def labels(self, name: str) -> Path:
@@ -134,7 +153,7 @@ class Runs:
         # With a scratch folder of its own, no run gains time from another one.
         scratch = folder / "scratch"
         scratch.mkdir(parents=True, exist_ok=True)
-        cost = flowcut(
+        cost = self.flowcut(
             *command, *videos, "--out", labels, *run.options.split(), f"--set=storage.scratch={scratch}", "-q"
         )
         shutil.rmtree(scratch)

@@ -67,10 +67,13 @@ def table(scores: Scores) -> str:
 class Comparison(NamedTuple):
     measured: Scores
     recorded: Scores
+    # What another version has scored on this machine. It takes the place of the record, which still gives the noise.
+    against: Scores | None = None
 
     def changes(self, row: Row, method: str = "") -> list[float]:
-        """For each copy that was both measured and recorded. A method names another one to compare with."""
-        before = self.recorded.get(row._replace(method=method or row.method), {})
+        """For each copy that was measured both now and before. A method names another one to compare with."""
+        earlier = self.recorded if self.against is None else self.against
+        before = earlier.get(row._replace(method=method or row.method), {})
         return [value - before[copy] for copy, value in self.measured[row].items() if copy in before]
 
     def tolerance(self, row: Row) -> float:

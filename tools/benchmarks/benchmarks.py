@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Tells whether the labels got worse, measures the numbers of the documents, and makes their images.
 
-    tools/benchmarks/benchmarks.py DATA OUT --sets SET... [--methods METHOD...] [--copies COPY...] [--record]
+    tools/benchmarks/benchmarks.py DATA OUT --sets SET... [--methods METHOD...] [--copies COPY...]
+                                   [--against PROGRAM | --record]
     tools/benchmarks/benchmarks.py DATA OUT [PART...]
 
-The first form scores methods on sets, and compares with scores.csv. It exits with 1 on a loss beyond the noise of the
-recorded copies. Each call labels again, and reuses the steps in OUT whose versions and settings are the same. It needs
-numpy, Pillow and OpenCV, and ffmpeg for copies. The generated sets need nothing of DATA.
+The first form scores methods on sets, and compares with scores.csv, or with another version of FlowCut on this
+machine. It exits with 1 on a loss beyond the noise of the recorded copies. Each call labels again, and reuses the steps
+in OUT whose versions and settings are the same. It needs numpy, Pillow and OpenCV, and ffmpeg for copies. The
+generated sets need nothing of DATA.
 
 DATA has folders davis17, third, scenes, fixed, grey and street, with Videos/CLIP.mp4 and Annotations/CLIP/FRAME.png.
 street also has gt/CLIP.txt in the MOTChallenge format, and davis17 has classes.json with the class of each object:
@@ -242,16 +244,21 @@ def score(method: str, clips: str, copies: list[str], runs: Runs) -> Scores:
 
 def compare(given: argparse.Namespace, runs: Runs) -> None:
     failures: list[Row] = []
+    other = runs.by(given.against) if given.against else None
     for method in given.methods:
         for clips in given.sets:
-            comparison = Comparison(score(method, clips, given.copies, runs), benchmark_scores.read())
+            against = score(method, clips, given.copies, other) if other else None
+            comparison = Comparison(score(method, clips, given.copies, runs), benchmark_scores.read(), against)
             print(*comparison.lines(), sep="\n", flush=True)
             if given.record:
                 benchmark_scores.record(comparison.measured)
             else:
                 failures += comparison.failures()
+    named = "; ".join(f"{row.method} on {row.set}, {row.metric}" for row in failures)
+    if failures and other:
+        sys.exit(f"worse than {given.against}: {named}")
     if failures:
-        sys.exit(f"worse, or not recorded: {'; '.join(f'{row.method} on {row.set}, {row.metric}' for row in failures)}")
+        sys.exit(f"worse, or not recorded: {named}\nThe record may be of another CPU; --against compares on this one.")
 
 
 def arguments() -> argparse.Namespace:
@@ -263,14 +270,18 @@ def arguments() -> argparse.Namespace:
     methods = "default, best, or what follows the set in the name of a part, such as detector"
     parser.add_argument("--methods", nargs="+", default=[DEFAULT], metavar="METHOD", help=methods)
     parser.add_argument("--copies", nargs="+", default=[], choices=COPIES, metavar="COPY", help=", ".join(COPIES))
-    parser.add_argument("--record", action="store_true", help="write the scores to scores.csv and docs/benchmarks.md")
+    baseline = parser.add_mutually_exclusive_group()
+    baseline.add_argument("--against", metavar="PROGRAM", help="compare with this flowcut, such as the last release's")
+    baseline.add_argument("--record", action="store_true", help="write the scores to scores.csv and docs/benchmarks.md")
     given = parser.parse_args()
     if given.sets and given.parts:
         parser.error("give either parts or --sets")
     if not given.sets:
-        if given.copies or given.record or given.methods != [DEFAULT]:
-            parser.error("--methods, --copies and --record need --sets")
+        if given.copies or given.against or given.record or given.methods != [DEFAULT]:
+            parser.error("--methods, --copies, --against and --record need --sets")
         given.parts = given.parts or list(PARTS)
+    if given.against:
+        given.against = shutil.which(given.against) or parser.error(f"--against: {given.against}: no such program")
     if given.copies and not shutil.which("ffmpeg"):
         parser.error("--copies: needs the program ffmpeg")
     for name in given.parts or [run_name(method, clips) for method in given.methods for clips in given.sets]:

@@ -19,11 +19,11 @@ class Cost(NamedTuple):
     mebibytes: float
 
 
-def flowcut(*arguments: object) -> Cost:
+def flowcut(*arguments: object, program: str = FLOWCUT, environment: dict[str, str] | None = None) -> Cost:
     """Ends the benchmark when the command fails."""
-    command = [FLOWCUT, *map(str, arguments)]
+    command = [program, *map(str, arguments)]
     start = time.monotonic()
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, env=environment) as process:
         _, status, used = os.wait4(process.pid, 0)
     if status != 0:
         sys.exit(f"failed: {' '.join(command)}")

@@ -1,7 +1,10 @@
+import os
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
+from benchmark_runs import Runs
 from benchmark_scores import PAGE, RECORDED, Comparison, Row, read, record, table
 from benchmark_sets import Box, best_track_iou
 
@@ -27,6 +30,22 @@ class ScoresTest(unittest.TestCase):
         comparison = Comparison({BEST: {"original": 0.40}}, {J: COPIES, BEST: {"original": 0.42}})
         self.assertEqual(comparison.failures(), [])
         self.assertIn("  -0.130 against the recorded default", comparison.lines())
+
+    def test_another_version_on_this_machine_takes_the_place_of_the_record_but_not_of_its_noise(self):
+        for before, failures in ((0.44, []), (0.46, []), (0.48, [J])):
+            comparison = Comparison({J: {"original": 0.44}}, {J: COPIES}, {J: {"original": before}})
+            self.assertEqual(comparison.failures(), failures)
+
+    def test_a_method_needs_no_record_to_be_compared_with_another_version(self):
+        self.assertEqual(Comparison({BEST: COPIES}, {}, {BEST: COPIES}).failures(), [])
+
+    def test_another_version_has_its_own_folders_and_none_of_the_settings_on_trial(self):
+        runs = Runs(Path("data"), Path("out"))
+        with mock.patch.dict(os.environ, FLOWCUT_INSTANCES_COARSE_ONLY="true", FLOWCUT_MODELS_CACHE="out/models"):
+            release, other = runs.by("release/flowcut"), runs.by("other/flowcut")
+        self.assertEqual(len({runs.out, release.out, other.out}), 3)
+        self.assertNotIn("FLOWCUT_INSTANCES_COARSE_ONLY", release.environment)
+        self.assertEqual(release.environment["FLOWCUT_MODELS_CACHE"], str(release.out / "models"))
 
     def test_the_clips_that_changed_most_are_named(self):
         now = {"all": 0.5, "cows": 0.5, "judo": 0.2, "pigs": 0.6, "libby": 0.51, "parkour": 0.7}
