@@ -18,7 +18,7 @@ import org.apache.commons.lang3.StringUtils;
 /** The present sizes and times of change of files, as {@link VideoOrigin#file} records them. Each file is looked at once. Not thread-safe. */
 final class FileStates {
     /** From so many files on, listing their folder is quicker than asking for each. */
-    private static final int LISTED = 20;
+    private static final int LISTED = 8;
 
     private final FileSystem files;
     private final Map<Location, String> states = new ConcurrentHashMap<>();

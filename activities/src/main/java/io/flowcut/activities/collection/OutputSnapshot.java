@@ -330,7 +330,7 @@ public final class OutputSnapshot {
     }
 
     private List<String> readClasses() {
-        if (isEmpty() || !hasLabelFile()) {
+        if (isEmpty()) {
             return List.of();
         }
         try (LabelReadBack labels = LabelReadBack.open(packed())) {

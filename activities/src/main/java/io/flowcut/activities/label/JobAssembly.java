@@ -24,6 +24,7 @@ import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -80,6 +81,8 @@ public record JobAssembly(
         boolean packed = request.config().dataset().packed();
         Location place = Location.of(request.output());
         PackedFolder staged = new PackedFolder(files, place);
+        // Only an earlier assembly can have left parts that these labels do not have.
+        boolean hasLeftovers = packed && hasFiles(place);
         EarlierBatches batches = base.filter(labels -> packed && !labels.isEmpty())
                 .map(labels -> EarlierBatches.of(new PackedFolder(files, output()), labels.manifest()))
                 .orElse(EarlierBatches.NONE);
@@ -90,7 +93,7 @@ public record JobAssembly(
         CorrectionState corrections = CorrectionState.read(files, output());
         CheckedTracks checked = new CheckedTracks(files, request.output(), store, merged.outcomes());
         Assembled assembled = new DatasetAssembly(store, names)
-                .reusing(progress.attempt() > 1 ? batches.and(staged.parts()) : batches)
+                .reusing(hasLeftovers && progress.attempt() > 1 ? batches.and(staged.parts()) : batches)
                 .after(merged.changes())
                 .numbering(new ClassNumbers(base.map(OutputSnapshot::classes).orElse(List.of()), change))
                 .process(
@@ -99,9 +102,10 @@ public record JobAssembly(
                         checked,
                         progress);
         Optional<List<String>> removedMasks = Optional.empty();
-        if (packed) {
+        if (hasLeftovers) {
             staged.removeEarlierLabels();
-        } else {
+            staged.tidy();
+        } else if (!packed) {
             removedMasks = new MaskStaging(store, names, files, request.output())
                     .complete(assembled.result(), checked, base, progress);
             staged.remove();
@@ -115,5 +119,11 @@ public record JobAssembly(
         return new Assembled(
                 assembled.result(),
                 assembled.manifest().withCorrections(corrections.after(checked).files()));
+    }
+
+    private boolean hasFiles(Location folder) {
+        List<FileSystem.Entry> entries = new ArrayList<>();
+        files.list(folder, entries::add);
+        return !entries.isEmpty();
     }
 }

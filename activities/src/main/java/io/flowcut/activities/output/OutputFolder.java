@@ -132,6 +132,10 @@ public final class OutputFolder {
      * @param digest of the labels that are about to be written
      */
     public void deleteSummaryOfOtherLabels(String digest) {
+        if (StagingFolder.isOne(root.uri())) {
+            // Each commit stages its own.
+            return;
+        }
         // The journal of an earlier release would bring the earlier labels back.
         files.delete(root.resolve(OutputNames.IMPORT));
         Optional<String> described =

@@ -47,7 +47,8 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
     boolean carryOut(FileSystem files, Location root, StepProgress progress, Runnable requireTurn) {
         Location place = below(root.resolve(OutputNames.STAGING), staging);
         Staging.Staged staged = new Staging(files, root, place).content();
-        if (!staged.names().contains(OutputNames.SUMMARY)) {
+        Optional<FileSystem.Entry> summary = staged.file(OutputNames.SUMMARY);
+        if (summary.isEmpty()) {
             return false;
         }
         requireTurn.run();
@@ -64,13 +65,13 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
         requireTurn.run();
         List<Runnable> rest = new ArrayList<>();
         Stream.of(OutputNames.REPORT, OutputNames.PREVIEW, OutputNames.ARENA)
-                .filter(staged.names()::contains)
-                .forEach(name -> rest.add(() -> files.move(place.resolve(name), root.resolve(name))));
+                .forEach(name ->
+                        staged.file(name).ifPresent(file -> rest.add(() -> files.move(file, root.resolve(name)))));
         ownFiles.forEach((path, text) -> rest.add(
                 () -> files.write(below(root, path), out -> out.write(text.getBytes(StandardCharsets.UTF_8)))));
         rest.add(() -> files.delete(root.resolve(OutputNames.IMPORT)));
         Parallel.forEach(root, rest, Runnable::run);
-        files.move(place.resolve(OutputNames.SUMMARY), root.resolve(OutputNames.SUMMARY));
+        files.move(summary.get(), root.resolve(OutputNames.SUMMARY));
         return true;
     }
 
@@ -82,9 +83,7 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
         }
         outdatedMasks.forEach(folder -> files.deleteAll(below(root, folder)));
         moves.requireTurn().run();
-        if (staged.names().contains(OutputNames.SEGMENTS)) {
-            files.move(place.resolve(OutputNames.SEGMENTS), root.resolve(OutputNames.SEGMENTS));
-        }
+        staged.file(OutputNames.SEGMENTS).ifPresent(file -> files.move(file, root.resolve(OutputNames.SEGMENTS)));
         new PackedFolder(files, root).remove();
         files.move(staged.labelFile().orElseThrow(), root.resolve(OutputNames.ANNOTATIONS));
     }

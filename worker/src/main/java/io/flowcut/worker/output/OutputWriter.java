@@ -10,6 +10,7 @@ import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,9 @@ public final class OutputWriter implements AutoCloseable {
     }
 
     private void recover() {
+        if (journal.commit().isPresent() || journal.released().isPresent()) {
+            new PackedFolder(files, root).tidy();
+        }
         journal.commit().ifPresent(commit -> carryOut(commit, this::moveRoot));
         journal.released().ifPresent(labels -> {
             try {

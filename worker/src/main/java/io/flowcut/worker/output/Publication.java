@@ -110,8 +110,7 @@ public final class Publication {
             staging.lookAgain();
         } else if (assembly.isEmpty()
                 && staging.content().labelFile().isPresent()
-                && staging.content()
-                        .changes()
+                && staging.changes()
                         .filter(changes -> !changes.base().equals(base.digest()))
                         .isPresent()) {
             // A worker of 0.7.0 has assembled them, and has not said from what. So the job begins again.
@@ -301,7 +300,7 @@ public final class Publication {
         if (!staging.content().has(OutputNames.ANNOTATIONS)) {
             return Commit.Masks.ofVideos(List.of(), List.of());
         }
-        Optional<List<String>> removed = staging.content().changes().flatMap(StagedChanges::removedMasks);
+        Optional<List<String>> removed = staging.changes().flatMap(StagedChanges::removedMasks);
         if (removed.isPresent()) {
             return Commit.Masks.ofVideos(namesIn(files, staging.place()), removed.get());
         }

@@ -13,7 +13,8 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -32,11 +33,19 @@ final class Staging {
     private @Nullable Staged content;
 
     /**
-     * @param names those of all that lies directly in the folder
+     * @param entries all that lies directly in the folder, by name
      * @param labelFile annotations.json or packed.json; empty where it has been moved to its place already
-     * @param changes present where the staged labels build on the published ones
+     *
      */
-    record Staged(Set<String> names, Optional<Location> labelFile, Optional<StagedChanges> changes) {
+    record Staged(Map<String, FileSystem.Entry> entries, Optional<Location> labelFile) {
+        Set<String> names() {
+            return entries.keySet();
+        }
+
+        Optional<FileSystem.Entry> file(String name) {
+            return Optional.ofNullable(entries.get(name));
+        }
+
         boolean has(String label) {
             return labelFile.filter(file -> file.name().equals(label)).isPresent();
         }
@@ -73,30 +82,37 @@ final class Staging {
         return content;
     }
 
+    /** Present where the staged labels build on the published ones. */
+    Optional<StagedChanges> changes() {
+        return content().names().contains(StagedChanges.folder(place).name())
+                ? StagedChanges.find(files, place)
+                : Optional.empty();
+    }
+
     /** Called when other labels were staged since {@link #content} was asked for. */
     void lookAgain() {
         content = null;
     }
 
     private Staged look() {
-        Set<String> names = namesIn(place);
-        Optional<String> complete = labelFile(names);
+        Map<String, FileSystem.Entry> entries = entriesIn(place);
+        Optional<String> complete = labelFile(entries.keySet());
         Location changed = StagedChanges.folder(place);
-        if (!names.contains(changed.name())) {
-            return new Staged(names, complete.map(place::resolve), Optional.empty());
+        if (!entries.containsKey(changed.name())) {
+            return new Staged(entries, complete.map(place::resolve));
         }
         if (complete.isPresent()) {
             // A later attempt at the assembly has staged complete labels where an earlier one staged changes.
             files.deleteAll(changed);
-            return new Staged(names, complete.map(place::resolve), Optional.empty());
+            return new Staged(entries, complete.map(place::resolve));
         }
-        return new Staged(names, labelFile(namesIn(changed)).map(changed::resolve), StagedChanges.find(files, place));
+        return new Staged(entries, labelFile(entriesIn(changed).keySet()).map(changed::resolve));
     }
 
-    private Set<String> namesIn(Location folder) {
-        Set<String> names = new HashSet<>();
-        files.list(folder, entry -> names.add(entry.location().name()));
-        return names;
+    private Map<String, FileSystem.Entry> entriesIn(Location folder) {
+        Map<String, FileSystem.Entry> entries = new HashMap<>();
+        files.list(folder, entry -> entries.put(entry.location().name(), entry));
+        return entries;
     }
 
     private static Optional<String> labelFile(Set<String> names) {

@@ -60,7 +60,14 @@ public record GenerateRun(IntConsumer finished) {
                                 .write(clips, finished);
                         return assemble(name, config.pipeline(), videos, storage, staging);
                     },
-                    () -> new RunFacts(name, config, Provenance.of(TRUTH), "", 0, started, Instant.now()));
+                    () -> new RunFacts(
+                            name,
+                            config,
+                            Provenance.of(TRUTH),
+                            Preparation.promptsPath(config.pipeline()),
+                            0,
+                            started,
+                            Instant.now()));
         }
     }
 

@@ -465,10 +465,10 @@ class CollectionTest extends CommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "d3953f2, clip.mp4, --quiet",
+        "d3953f2, clip.mp4, --layout=files",
         "efefd03e, cells.tif, --count=2",
-        "a24d72ef, clip.mp4, --quiet",
-        "ae235be9, clip.mp4, --quiet",
+        "a24d72ef, clip.mp4, --layout=files",
+        "ae235be9, clip.mp4, --layout=files",
         "594c7f29, tuesday, --set=matching.minTrackFrames=6"
     })
     void anUnchangedVideoOfAReleaseKeepsItsLabels(String release, String input, String option) throws Exception {

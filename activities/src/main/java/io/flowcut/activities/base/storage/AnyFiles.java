@@ -107,6 +107,11 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
         of(from).move(from, to);
     }
 
+    @Override
+    public void move(Entry from, Location to) {
+        of(from.location()).move(from, to);
+    }
+
     /** {@inheritDoc} Both lie on disks, or both in S3. */
     @Override
     public void replaceFolder(Location from, Location to, Moves moves) {

@@ -132,6 +132,11 @@ public interface FileSystem {
     /** Puts a file in the place of one that may be there. The source goes last, so a move that failed can be repeated. */
     void move(Location from, Location to);
 
+    /** The same for a file that was just listed, which in S3 saves the request for its size. */
+    default void move(Entry from, Location to) {
+        move(from.location(), to);
+    }
+
     /**
      * Gives a folder the content of another one, and nothing else. A call that failed can be repeated: the source is either gone
      * at once, and nothing changes without one, or it stays whole for its owner to delete.

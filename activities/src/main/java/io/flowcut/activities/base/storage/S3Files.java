@@ -339,6 +339,12 @@ final class S3Files implements FileSystem {
         delete(from);
     }
 
+    @Override
+    public void move(Entry from, Location to) {
+        copy(from, to);
+        delete(from.location());
+    }
+
     /**
      * {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. S3 lists keys in order, so both folders are
      * gone through side by side, and memory holds a page of each.

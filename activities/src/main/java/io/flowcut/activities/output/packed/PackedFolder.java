@@ -1,11 +1,13 @@
 package io.flowcut.activities.output.packed;
 
-import com.google.common.collect.Sets;
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
@@ -13,8 +15,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The files of the packed layout in an output folder. New parts have other names than those that they replace, so the earlier labels
@@ -50,17 +56,22 @@ public record PackedFolder(FileSystem files, Location root) {
 
     /** Those of them that have not changed after some time. */
     public Set<String> partsOlderThan(Instant time) {
-        Set<String> paths = new ConcurrentSkipListSet<>();
-        Parallel.forEach(
-                root,
-                PackedManifest.TABLES,
-                table -> files.list(root.resolve(table), file -> {
-                    if (!file.modified().isAfter(time)) {
-                        paths.add(table + "/" + file.location().name());
-                    }
-                }));
-        paths.removeIf(path -> !PackedManifest.isPart(path));
-        return paths;
+        return new TreeSet<>(
+                Maps.filterValues(partFiles(), file -> !file.modified().isAfter(time))
+                        .keySet());
+    }
+
+    private Map<String, FileSystem.Entry> partFiles() {
+        Map<String, FileSystem.Entry> byPath = new ConcurrentSkipListMap<>();
+        Consumer<FileSystem.Entry> note = file -> byPath.put(file.location().in(root), file);
+        if (StagingFolder.isOne(root.uri())) {
+            // It has little else, so one request lists all tables.
+            files.walk(root, note);
+        } else {
+            Parallel.forEach(root, PackedManifest.TABLES, table -> files.list(root.resolve(table), note));
+        }
+        byPath.keySet().removeIf(path -> !PackedManifest.isPart(path));
+        return byPath;
     }
 
     /**
@@ -68,9 +79,9 @@ public record PackedFolder(FileSystem files, Location root) {
      * @throws FlowCutException of type Storage when a part is missing that a manifest names
      */
     public void requireParts(PackedManifest manifest, Set<String> staged) {
-        Set<String> there = Sets.union(parts(), staged);
+        Supplier<Set<String>> published = Suppliers.memoize(this::parts)::get;
         for (PackedManifest.Part part : manifest.parts()) {
-            if (!there.contains(part.path())) {
+            if (!staged.contains(part.path()) && !published.get().contains(part.path())) {
                 throw FlowCutException.storage(root.resolve(part.path()), "missing; label again", null);
             }
         }
@@ -84,8 +95,8 @@ public record PackedFolder(FileSystem files, Location root) {
      */
     public void publish(PackedFolder staged, PackedFolder described, Runnable moved) {
 
-        Parallel.forEach(root, staged.parts(), path -> {
-            files.move(staged.root.resolve(path), root.resolve(path));
+        Parallel.forEach(root, staged.partFiles().entrySet(), part -> {
+            files.move(part.getValue(), root.resolve(part.getKey()));
             moved.run();
         });
 
@@ -101,12 +112,17 @@ public record PackedFolder(FileSystem files, Location root) {
         Set<String> others = parts();
         manifest.parts().forEach(part -> others.remove(part.path()));
         files.delete(others.stream().map(root::resolve).toList());
-        Parallel.forEach(root, PackedManifest.TABLES, table -> files.tidy(root.resolve(table)));
+
         if (has(OutputNames.SEGMENTS)) {
             removeMaskImages(manifest);
             files.delete(root.resolve(OutputNames.ANNOTATIONS));
             files.delete(root.resolve(OutputNames.SEGMENTS));
         }
+    }
+
+    /** Removes the unfinished parts of a writer that was killed. */
+    public void tidy() {
+        Parallel.forEach(root, PackedManifest.TABLES, table -> files.tidy(root.resolve(table)));
     }
 
     /** Those of labelled videos alone, since the folder may hold masks of the user's own. */
