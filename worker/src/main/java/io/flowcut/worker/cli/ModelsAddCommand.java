@@ -23,13 +23,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Add a model to the cache: from the Hugging Face hub, a model folder, or a .py, .pt or .onnx file.",
+            "Add a model to the cache: from the Hugging Face hub, a model folder, or a file of Python, PyTorch or ONNX.",
             "",
             "The model is tested first: on the sample inputs and outputs that come with it, if any, and then on"
                     + " generated images, as flowcut label will use it. A model that fails is not added.",
             "",
             "Detectors of transformers and checkpoints of Ultralytics run in Python, with their libraries, which you install"
-                    + " (docs/detectors.md). A .py file or a checkpoint of Ultralytics is code, so add only those that you trust.",
+                    + " (docs/detectors.md). A Python file or a checkpoint of Ultralytics is code, so add only those that you trust.",
             "",
             "A download needs a SHA-256, from --sha256 or from the model's card.json. Downloads from the hub use"
                     + " its own cache and variables: HF_HOME, HF_TOKEN, HF_ENDPOINT, HF_HUB_OFFLINE."
