@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * keys/12/1234...        what a step's key produced: media type, SHA-256 and size, as JSON
  * ids/                   an empty file whose name tells this store from others, under whatever path it is reached
  * manifests/             what runs refer to, for the garbage collection
- * models/                versions from MLflow's registry, a folder each, which the garbage collection leaves alone
+ * models/                versions from MLflow's registry, a folder each, and in python/ the cards of the workers' models; the garbage collection leaves them alone
  * tmp/                   long objects that are being written
  * </pre>
  *
