@@ -134,7 +134,7 @@ class FlowCutPluginTest {
                     .isInstanceOf(WorkflowFailedException.class)
                     .hasStackTraceContaining("video-3.mp4: not a video file");
             assertThat(out.resolve("run.json")).hasContent(run);
-            assertThat(out.resolve(".flowcut/staging")).isEmptyDirectory();
+            assertThat(out.resolve(".flowcut/staging")).doesNotExist();
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
             // The request of a version whose default kept all tracks is the same one.
             Map<String, Object> released = new HashMap<>(QUICK);

@@ -115,7 +115,7 @@ class ArenaTest {
         String drawn = Files.readString(arena);
         Path other = Files.writeString(folder.resolve("other.yaml"), "all: {scale: 1mm}");
         assertThat(succeed("label", videos.toString(), "--out=" + out, "--count=2", "--arena=" + other)
-                        .err())
+                        .out())
                 .contains("and is kept");
         assertThat(arena).hasContent(drawn);
     }
