@@ -203,6 +203,8 @@ final class Journal implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         renewal.shutdown();
+        // An interrupted thread can send no request, and the next worker would have to wait for the lease.
+        boolean interrupted = Thread.interrupted();
         try {
             if (commit.isPresent() || released.isPresent()) {
                 rewrite("");
@@ -212,6 +214,10 @@ final class Journal implements AutoCloseable {
             }
         } catch (FlowCutException e) {
             LOG.info("the journal expires by itself: {}", e.getMessage());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -500,7 +500,9 @@ class PublishingFaultsTest {
             assertThatThrownBy(() -> new Output(CONFIG, out.toString(), storage)
                             .discard(Location.of(labels.opened().request().output())))
                     .isInstanceOf(FolderInUse.class);
-            throw StepStoppedException.interrupted();
+            if (work.what().equals("files moved")) {
+                throw StepStoppedException.interrupted();
+            }
         });
         assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, givenUp))
                 .isInstanceOf(StepStoppedException.class);
