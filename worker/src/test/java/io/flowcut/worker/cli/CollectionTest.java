@@ -465,7 +465,6 @@ class CollectionTest extends CommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "d3953f2, clip.mp4, --layout=files",
         "efefd03e, cells.tif, --count=2",
         "a24d72ef, clip.mp4, --layout=files",
         "ae235be9, clip.mp4, --layout=files",
@@ -482,6 +481,19 @@ class CollectionTest extends CommandTest {
         assertThat(out.toString()).contains("added 0 videos, replaced 0");
         assertThat(ids()).isEqualTo(earlier);
         assertThat(earlier.stream().map(this::tracks).toList()).isEqualTo(before);
+    }
+
+    /** Its masks are not compared, since that release left the pixels of a checked track in the tracks below it too. */
+    @Test
+    void anUnchangedVideoOfTheFirstReleaseKeepsItsTracks() throws Exception {
+        unpackRelease("d3953f2");
+        Files.move(folder.resolve("labels"), folder.resolve("out"));
+        List<JsonNode> scores = json("out/annotations.json").findValues("score");
+
+        labelled("clip.mp4", "--append");
+
+        assertThat(out.toString()).contains("added 0 videos, replaced 0");
+        assertThat(json("out/annotations.json").findValues("score")).hasSize(4).isEqualTo(scores);
     }
 
     @Test

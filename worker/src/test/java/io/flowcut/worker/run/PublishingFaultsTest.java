@@ -95,11 +95,15 @@ class PublishingFaultsTest {
     /** A job that is repeated as a whole has no videos left to remove, and so does not name them again. */
     private static final String REMOVAL = "\"removed the labels of [^\"]*\",? ?";
 
+    /** The same warnings as data. Their messages are compared in the list beside them. */
+    private static final String WARNING_DETAILS = "(?s)\"warningDetails\" ?: ?\\[( ?|.*?} ?)],\\s*";
+
     /** Most files are the same after each of hundreds of attempts. */
     private static final LoadingCache<ByteBuffer, String> DIGESTS = Caffeine.newBuilder()
             .maximumSize(100)
             .build(content -> Sha256.of(TIMES.matcher(new String(content.array(), StandardCharsets.ISO_8859_1))
                     .replaceAll("")
+                    .replaceAll(WARNING_DETAILS, "")
                     .replaceAll(REMOVAL, "")));
 
     enum Publisher {
