@@ -236,12 +236,12 @@ record DatasetCard(
         return text.toString();
     }
 
-    /** A backslash keeps any punctuation from being read as Markdown or HTML. */
     /** A code span keeps a digest and versions as they are, for whoever searches the file. */
     private static String code(String text) {
         return "`" + text.replaceAll("[`\\p{Cc}]", " ") + "`";
     }
 
+    /** A backslash keeps any punctuation from being read as Markdown or HTML. */
     private static String escaped(String text) {
         return text.replaceAll("\\p{Punct}", "\\\\$0");
     }

@@ -36,9 +36,9 @@ import java.util.function.Supplier;
  * @param revision branch, tag or commit of it
  */
 public record HubModels(Supplier<HuggingFaceHub> hub, String revision, Progress progress) {
-    private static final String WEIGHTS = "model.safetensors";
+    static final String WEIGHTS = "model.safetensors";
     /** In place of {@link #WEIGHTS}: says which of several files holds each array. */
-    private static final String INDEX = WEIGHTS + ".index.json";
+    static final String INDEX = WEIGHTS + ".index.json";
 
     /** What says which network a model is. Of a network that FlowCut cannot run, the weights need not come. */
     Snapshot describe(String model) {

@@ -1,5 +1,7 @@
 package io.flowcut.activities.models.store.install;
 
+import static io.flowcut.activities.models.store.install.HubModels.INDEX;
+import static io.flowcut.activities.models.store.install.HubModels.WEIGHTS;
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,8 +27,6 @@ import java.util.function.Function;
 
 /** Gathers the files of a model in Python in a folder, without running any of them. */
 record PythonFiles(FileSystem files, Path folder) {
-    private static final String WEIGHTS = "model.safetensors";
-    private static final String INDEX = WEIGHTS + ".index.json";
 
     /**
      * What has been gathered.
