@@ -3,25 +3,25 @@ package io.flowcut.activities.formats.export;
 import io.flowcut.activities.base.storage.Location;
 import java.util.function.ToLongFunction;
 
-/** The formats of {@code flowcut export}, under the names that users type. A new one is a class and a line here. */
+/** The formats of {@code flowcut export}, under the names that users type. A new one is a class, and a line here that declares all its traits. */
 public enum ExportFormat {
-    table(Unit.FRAMES, TableExport::write),
-    cvat(Unit.TRACKS, CvatExport::write),
-    yolo(Unit.FRAMES, YoloExport::write),
-    yolo_boxes(Unit.FRAMES, YoloExport::writeBoxes),
-    mot(Unit.FRAMES, MotExport::writeBoxes),
-    mot_gt(Unit.FRAMES, MotExport::writeGroundTruth),
-    mots(Unit.FRAMES, MotExport::writeMasks),
-    coco(Unit.FRAMES, CocoExport::write),
-    labelstudio(Unit.FRAMES, LabelStudioExport::write),
-    mp4(Unit.FRAMES, VideoExport::write),
-    ytvis(Unit.TRACKS, YouTubeVisWriter::export),
-    ytvis_frames(Unit.FRAMES, YouTubeVisFolder::write),
-    davis(Unit.FRAMES, DavisExport::write),
-    tiff(Unit.TRACKS, LabelImageExport::writeStacks),
-    ctc(Unit.FRAMES, LabelImageExport::writeChallenge),
-    rle(Unit.TRACKS, RleExport::write),
-    examples(Unit.TRACKS, ExampleExport::write);
+    table(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, TableExport::write),
+    cvat(Unit.TRACKS, Images.NONE, Unlabelled.SILENT, CvatExport::write),
+    yolo(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YoloExport::write),
+    yolo_boxes(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YoloExport::writeBoxes),
+    mot(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeBoxes),
+    mot_gt(Unit.FRAMES, Images.NONE, Unlabelled.WARNS, MotExport::writeGroundTruth),
+    mots(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeMasks),
+    coco(Unit.FRAMES, Images.FOR_TRAINING_UNLESS_JSON, Unlabelled.SILENT, CocoExport::write),
+    labelstudio(Unit.FRAMES, Images.SHOWN, Unlabelled.SILENT, LabelStudioExport::write),
+    mp4(Unit.FRAMES, Images.SHOWN, Unlabelled.SILENT, VideoExport::write),
+    ytvis(Unit.TRACKS, Images.NONE, Unlabelled.SILENT, YouTubeVisWriter::export),
+    ytvis_frames(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YouTubeVisFolder::write),
+    davis(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, DavisExport::write),
+    tiff(Unit.TRACKS, Images.NONE, Unlabelled.WARNS, LabelImageExport::writeStacks),
+    ctc(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, LabelImageExport::writeChallenge),
+    rle(Unit.TRACKS, Images.NONE, Unlabelled.SILENT, RleExport::write),
+    examples(Unit.TRACKS, Images.SHOWN, Unlabelled.SILENT, ExampleExport::write);
 
     /** What a format consists of: tracks with all their masks, or the labelled frames with all their objects. */
     private enum Unit {
@@ -29,13 +29,34 @@ public enum ExportFormat {
         FRAMES
     }
 
+    /** Whether a format writes pixels of the videos, and for whom. */
+    private enum Images {
+        NONE,
+        /** Frames, or crops of them, that are not laid out for a trainer. */
+        SHOWN,
+        /** A folder with frames for a trainer. */
+        FOR_TRAINING,
+        /** A folder with frames for a trainer, or the labels alone where the target is a JSON file. */
+        FOR_TRAINING_UNLESS_JSON
+    }
+
+    /** Whether the user is told of frames without labels, which readers of the format would take for frames without objects. */
+    private enum Unlabelled {
+        WARNS,
+        SILENT
+    }
+
     private final Unit unit;
+    private final Images images;
+    private final Unlabelled unlabelled;
 
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     private final ToLongFunction<Export> writer;
 
-    ExportFormat(Unit unit, ToLongFunction<Export> writer) {
+    ExportFormat(Unit unit, Images images, Unlabelled unlabelled, ToLongFunction<Export> writer) {
         this.unit = unit;
+        this.images = images;
+        this.unlabelled = unlabelled;
         this.writer = writer;
     }
 
@@ -48,7 +69,7 @@ public enum ExportFormat {
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
         EarlierExports.clear(export);
-        if (this == tiff || this == mot_gt) {
+        if (unlabelled == Unlabelled.WARNS) {
             export.noteUnlabelledFrames("coco, yolo and davis leave them out");
         }
         if (consistsOfFrames()) {
@@ -59,15 +80,16 @@ public enum ExportFormat {
 
     /** Whether it writes a folder with frames for a trainer. */
     public boolean isTrainingFolder(Location target) {
-        return this == yolo
-                || this == yolo_boxes
-                || this == ytvis_frames
-                || (this == coco && !target.name().endsWith(".json"));
+        return switch (images) {
+            case NONE, SHOWN -> false;
+            case FOR_TRAINING -> true;
+            case FOR_TRAINING_UNLESS_JSON -> !target.name().endsWith(".json");
+        };
     }
 
     /** Whether it shows the frames, and so needs the videos. */
     public boolean hasImages(Location target) {
-        return isTrainingFolder(target) || this == labelstudio || this == mp4 || this == examples;
+        return images == Images.SHOWN || isTrainingFolder(target);
     }
 
     /** Whether it can leave frames out, so that their objects do not pass for background. */

@@ -17,27 +17,30 @@ record FrameRates(Export export, DatasetImages images) {
 
     private static final double FASTEST = 240;
 
-    /** Of all frames of a video. Where the labels do not know it, it is the usual rate, and the user is told. */
+    /** The rate of all frames of a video. Where the labels do not know it, it is the usual rate, and the user is told. */
     double recorded(LabelledVideo video) {
-        OptionalDouble known = clock(video).rate(video.frames());
+        OptionalDouble known = knownRate(video);
         if (known.isEmpty()) {
             noteOnce("videos whose frames have no times count as 25 frames a second");
         }
         return rounded(known.orElse(VideoIndex.USUAL_RATE));
     }
 
-    /** For a copy that has the labelled frames of a video alone. */
+    /** The rate for a copy that has the labelled frames of a video alone. */
     double played(LabelledVideo video) {
         int[] labelled = export.dataset().labelledFrames(video);
         double share =
                 labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
-        OptionalDouble known = clock(video).rate(video.frames());
-        double rate = rounded(known.orElse(VideoIndex.USUAL_RATE));
+        double rate = rounded(knownRate(video).orElse(VideoIndex.USUAL_RATE));
         if (rate < SLOWEST || rate > FASTEST) {
             noteOnce("time-lapses and high-speed recordings are played at 25 of their frames a second");
             rate = VideoIndex.USUAL_RATE;
         }
         return rounded(share * rate);
+    }
+
+    private OptionalDouble knownRate(LabelledVideo video) {
+        return clock(video).rate(video.frames());
     }
 
     private FrameClock clock(LabelledVideo video) {
