@@ -79,11 +79,15 @@ public abstract class StagedWorkflow {
             return result;
         } catch (TemporalFailure e) {
             cleanUp.accept(e);
-            // A cancelled workflow ends as cancelled, whichever of its activities or children said so first.
-            CancellationScope.throwCanceled();
-            end("failed");
+            endAsFailed();
             throw e;
         }
+    }
+
+    /** Shows a failure. A cancelled workflow ends as cancelled instead, whichever of its activities or children said so first. */
+    protected void endAsFailed() {
+        CancellationScope.throwCanceled();
+        end("failed");
     }
 
     /** Goes on with the clock of an earlier run of the same workflow. */

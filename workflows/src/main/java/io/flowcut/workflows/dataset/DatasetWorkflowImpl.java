@@ -7,10 +7,16 @@ import io.flowcut.workflows.Restarts;
 public final class DatasetWorkflowImpl extends Labelling implements DatasetWorkflow {
     @Override
     public DatasetResult labelDataset(DatasetRequest request) {
-        return run(
-                request,
-                Memos::continueAsNew,
-                lost -> Restarts.beginAgain(lost, request.fromTheStart()),
-                labelled -> labelled);
+        begin(request);
+        return complete(() -> label(request), failure -> {
+            if (stopAfter(failure)) {
+                Restarts.beginAgain(failure, request.fromTheStart());
+            }
+        });
+    }
+
+    private DatasetResult label(DatasetRequest request) {
+        labelNextVideos(request).ifPresent(Memos::continueAsNew);
+        return assemble(request);
     }
 }

@@ -31,9 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,35 +76,28 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
     private long frames;
     private GpuUse gpu = GpuUse.NONE;
 
-    /**
-     * Labels the videos; the whole of the workflow, or the rest of it.
-     *
-     * @param continueAsNew goes on with the rest of the videos in a new run, whose history is empty; does not return
-     * @param beginAgain is given the failure by which a stored object was missed; does not return
-     * @param finish does what is left when the dataset is put together
-     */
-    protected final <R> R run(
-            DatasetRequest request,
-            Consumer<DatasetRequest> continueAsNew,
-            Consumer<TemporalFailure> beginAgain,
-            Function<DatasetResult, R> finish) {
+    /** Begins a run of the workflow. */
+    protected final void begin(DatasetRequest request) {
         title = "Labelling " + Markdown.code(request.name());
         begin(Optional.of(request.name()), request.searchAttributes());
-        Supplier<R> work = () -> finish.apply(label(request, continueAsNew));
-        return complete(work, failure -> {
-            window.ifPresent(VideoWindow::stop);
-            if (Restarts.mend(failure)) {
-                awaitRunning();
-                beginAgain.accept(failure);
-            }
-        });
+    }
+
+    /** Cancels the videos in work after a failure, and returns whether the job is to begin again. That answer waits for the end of a pause. */
+    protected final boolean stopAfter(TemporalFailure failure) {
+        window.ifPresent(VideoWindow::stop);
+        boolean again = Restarts.mend(failure);
+        if (again) {
+            awaitRunning();
+        }
+        return again;
     }
 
     static <A> ActivityStubs<A> onCpu(Class<A> type, DatasetRequest request) {
         return ActivityStubs.on(TaskQueues.CPU, type, request.config().chunk().heartbeatTimeout());
     }
 
-    private DatasetResult label(DatasetRequest request, Consumer<DatasetRequest> continueAsNew) {
+    /** Labels as many videos as the history of this run holds, and returns the request for the next run if any are left. */
+    protected final Optional<DatasetRequest> labelNextVideos(DatasetRequest request) {
         ActivityStubs<DatasetActivities> activities = onCpu(DatasetActivities.class, request);
         total = request.videos();
         left = total;
@@ -137,9 +127,12 @@ public abstract class Labelling extends StagedWorkflow implements LabellingContr
             next = 0;
             left = failedVideos;
         }
-        if (left > 0) {
-            continueAsNew.accept(request.resumingFrom(checkpoint(), newerVideos));
-        }
+        return left > 0 ? Optional.of(request.resumingFrom(checkpoint(), newerVideos)) : Optional.empty();
+    }
+
+    /** Writes the labels of all videos as one dataset, once none is left to label. */
+    protected final DatasetResult assemble(DatasetRequest request) {
+        ActivityStubs<DatasetActivities> activities = onCpu(DatasetActivities.class, request);
 
         stage("assemble");
         if (outcomes.isEmpty()) {
