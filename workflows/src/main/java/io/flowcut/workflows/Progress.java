@@ -14,7 +14,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
  * @param etaSeconds expected time to the end in seconds; negative while not known
  * @param frames frames finished; a frame that has passed two of the four steps counts a half. Of a dataset: frames of
  *     its finished videos, to which a caller adds those of {@link
- *     io.flowcut.workflows.dataset.DatasetWorkflow#runningVideos the videos in work}
+ *     io.flowcut.workflows.dataset.LabellingControls#runningVideos the videos in work}
  * @param totalFrames frames in all; 0 while not known, and always for a dataset
  * @param gpu what labelling has taken of the GPU queue's workers; of a dataset: for videos that ended, as with frames
  */

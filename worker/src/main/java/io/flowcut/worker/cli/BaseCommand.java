@@ -12,6 +12,7 @@ import io.flowcut.worker.experiments.Evaluation;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.JobLauncher;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.TemporalService;
 import io.temporal.common.Priority;
@@ -73,17 +74,13 @@ abstract class BaseCommand implements Callable<Integer> {
 
     /** Runs a job to its end, with progress and signals, into a folder or {@code s3://bucket/prefix}. */
     final <T> T run(
-            Job.Kind<T> job,
-            FlowCutConfig config,
-            String out,
-            Supplier<TemporalService> services,
-            OutputOptions output) {
+            Job<T> job, FlowCutConfig config, String out, Supplier<TemporalService> services, OutputOptions output) {
         return run(job, config, out, services, Optional.empty(), output);
     }
 
     /** The same with a priority. */
     final <T> T run(
-            Job.Kind<T> job,
+            Job<T> job,
             FlowCutConfig config,
             String out,
             Supplier<TemporalService> services,
@@ -92,7 +89,7 @@ abstract class BaseCommand implements Callable<Integer> {
         StopSignal stop = Signals.install(terminal(), Signals.DRAINING);
         ProgressDisplay display = new ProgressDisplay(program(), output.quiet);
         Optional<T> result =
-                new Job(services, tracking(), display).run(job, config, out, order, program().pipeline, stop);
+                new JobLauncher(services, tracking(), display).run(job, config, out, order, program().pipeline, stop);
         if (result.isEmpty() && output.json) {
             terminal()
                     .json(Map.of("state", "stopped", "exitCode", stop.exitCode().orElseThrow()));

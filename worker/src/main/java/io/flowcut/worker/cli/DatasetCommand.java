@@ -86,7 +86,7 @@ final class DatasetCommand extends BaseCommand {
             }
             Location folder = Location.of(JobOutput.of(out).uri());
             String dataset = name == null ? new JobOutput(folder).name() : name;
-            Job.Kind<AssemblyResult> job = Submissions.assembly(labels, dataset);
+            Job<AssemblyResult> job = Submissions.assembly(labels, dataset);
             AssemblyResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
             new DatasetReporter(terminal(), output).report(folder, result);
         }

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.run.Executions;
 import io.temporal.common.Priority;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -11,7 +11,7 @@ final class OrderOptions {
             names = "--priority",
             paramLabel = "1..5",
             description = "Steps of a job with a lower number go first, whenever they come; default: "
-                    + Jobs.DEFAULT_PRIORITY + ".")
+                    + Executions.DEFAULT_PRIORITY + ".")
     private Optional<Integer> priority = Optional.empty();
 
     @Option(
@@ -23,7 +23,7 @@ final class OrderOptions {
 
     /** Empty where neither option is given, so that a running job keeps what it has. */
     Optional<Priority> order(BaseCommand command) {
-        int key = priority.orElse(Jobs.DEFAULT_PRIORITY);
+        int key = priority.orElse(Executions.DEFAULT_PRIORITY);
         command.require(key >= 1 && key <= 5, "--priority: " + key + " is not allowed; allowed: 1 to 5");
         return priority.isEmpty() && fairnessKey.isEmpty()
                 ? Optional.empty()

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.JobListener;
 import io.flowcut.worker.run.JobStatus;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the progress of a run: a bar on a terminal, else a line every few seconds. */
-final class ProgressDisplay implements Job.Listener {
+final class ProgressDisplay implements JobListener {
     private static final long LINE_NANOS = 5_000_000_000L;
 
     private final RootCommand program;

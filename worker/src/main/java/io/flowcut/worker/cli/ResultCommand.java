@@ -5,6 +5,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.run.JobResult;
+import io.flowcut.worker.run.JobWatch;
 import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.workflows.api.SelfTrainResult;
@@ -59,7 +60,8 @@ final class ResultCommand extends BaseCommand {
             require(
                     out.isEmpty() || result.kind() == JobKind.LABELLING,
                     "--out: copies only the labels of a job that learns no model");
-            return result.await(stop) ? report(result) : stop.exitCode().orElseThrow();
+            boolean done = JobWatch.awaitWorkers(service, job, files, tracking, display, stop);
+            return done ? report(result) : stop.exitCode().orElseThrow();
         }
     }
 

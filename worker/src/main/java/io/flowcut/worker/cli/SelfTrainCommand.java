@@ -7,7 +7,7 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.run.Submission;
 import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.config.NetworkConfig;
@@ -110,7 +110,7 @@ final class SelfTrainCommand extends BaseCommand {
         tracking().artifactTrouble().ifPresent(this::note);
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)
-                    .submit(job, loaded, out, Jobs.Existing.RUN_AGAIN);
+                    .submit(job, loaded, out, Submission.Existing.RUN_AGAIN);
 
             return ExitCode.DONE;
         }

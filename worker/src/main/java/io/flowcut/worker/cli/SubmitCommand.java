@@ -4,9 +4,9 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.Jobs;
 import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.LearningJob;
+import io.flowcut.worker.run.Submission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,10 +73,10 @@ final class SubmitCommand extends BaseCommand {
         append.check(this, replace, learns(loaded));
         JobOutput output = JobOutput.of(out);
         String name = videos.name.orElseGet(output::name);
-        Job.Kind<?> job = learns(loaded)
+        Job<?> job = learns(loaded)
                 ? new LearningJob(videos.inputs, name, out, replace)
                 : append.apply(new LabelJob(videos.inputs, name, replace, given.pipeline()));
-        submitter.submit(job, loaded, out, again ? Jobs.Existing.RUN_AGAIN : Jobs.Existing.KEEP);
+        submitter.submit(job, loaded, out, again ? Submission.Existing.RUN_AGAIN : Submission.Existing.KEEP);
 
         if (!learns(loaded) && VideoOptions.suggestCompleteLabels(loaded.pipeline())) {
             note(VideoOptions.NOT_EVERY_INSTANCE);

@@ -5,7 +5,8 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.MetricsConfig;
 import io.flowcut.worker.observability.Observability;
 import io.flowcut.worker.run.Job;
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.run.JobLauncher;
+import io.flowcut.worker.run.Submission;
 import io.flowcut.workflows.Markdown;
 import io.temporal.common.Priority;
 import java.util.Locale;
@@ -16,18 +17,18 @@ record Submitter(BaseCommand command, TemporalOptions temporal, Optional<Priorit
     static final String DETACH =
             "Submit the job to the workers of a Temporal service, print its id, and exit. flowcut status and flowcut result take that id.";
 
-    void submit(Job.Kind<?> kind, FlowCutConfig config, String out, Jobs.Existing existing) {
+    void submit(Job<?> job, FlowCutConfig config, String out, Submission.Existing existing) {
         // Traces begin here; metrics are a worker's.
         try (Observability traces = Observability.start(MetricsConfig.DEFAULT, command.environment())) {
-            Job job = new Job(
+            JobLauncher launcher = new JobLauncher(
                     () -> temporal.connect(command.environment(), traces),
                     command.tracking(),
                     new ProgressDisplay(command.program(), /* quiet= */ false));
-            print(job.submit(kind, config, out, order, existing));
+            print(launcher.submit(job, config, out, order, existing));
         }
     }
 
-    private void print(Job.Submitted job) {
+    private void print(JobLauncher.Submitted job) {
         if (json) {
             // No videos are known where the workers find them.
             @JsonInclude(JsonInclude.Include.NON_DEFAULT)

@@ -8,7 +8,7 @@ import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.run.Submission;
 import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.training.TrainingResult;
 import java.util.List;
@@ -102,7 +102,7 @@ final class TrainCommand extends BaseCommand {
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
         RegisteredModels.checkName("--register", model);
-        Job.Kind<TrainingResult> job = Submissions.training(
+        Job<TrainingResult> job = Submissions.training(
                 data,
                 name == null ? folderName : name,
                 model,
@@ -112,7 +112,7 @@ final class TrainCommand extends BaseCommand {
         tracking().artifactTrouble().ifPresent(this::note);
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)
-                    .submit(job, settings, folder.toString(), Jobs.Existing.RUN_AGAIN);
+                    .submit(job, settings, folder.toString(), Submission.Existing.RUN_AGAIN);
             return;
         }
         TrainingResult result =

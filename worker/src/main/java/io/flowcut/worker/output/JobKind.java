@@ -1,14 +1,15 @@
 package io.flowcut.worker.output;
 
 import io.flowcut.worker.experiments.JobRun;
+import io.flowcut.workflows.released.ReleasedWorkflows;
 import java.util.stream.Stream;
 
 /** Kinds of jobs, by the types of their workflows. */
 public enum JobKind {
-    LABELLING(JobRun.LABELLING, "LabelVideos", "DatasetWorkflow"),
-    ASSEMBLING(JobRun.ASSEMBLING, "AssembleDataset", "AssemblyWorkflow"),
-    TRAINING("train", "TrainModel", "TrainingWorkflow"),
-    SELF_TRAINING(JobRun.SELF_TRAINING, "SelfTrain", "SelfTrain");
+    LABELLING(JobRun.LABELLING, "LabelVideos"),
+    ASSEMBLING(JobRun.ASSEMBLING, "AssembleDataset"),
+    TRAINING("train", "TrainModel"),
+    SELF_TRAINING(JobRun.SELF_TRAINING, "SelfTrain");
 
     /** What its MLflow runs are called. */
     public final String verb;
@@ -16,18 +17,15 @@ public enum JobKind {
     /** The public workflow, which commands and applications start. */
     public final String workflow;
 
-    /** The workflow that the commands of 0.5.0 and earlier started. */
-    public final String released;
-
-    JobKind(String verb, String workflow, String released) {
+    JobKind(String verb, String workflow) {
         this.verb = verb;
         this.workflow = workflow;
-        this.released = released;
     }
 
     public static JobKind of(String workflowType) {
+        String type = ReleasedWorkflows.SUCCESSORS.getOrDefault(workflowType, workflowType);
         return Stream.of(values())
-                .filter(kind -> workflowType.equals(kind.workflow) || workflowType.equals(kind.released))
+                .filter(kind -> type.equals(kind.workflow))
                 .findFirst()
                 .orElse(ASSEMBLING);
     }

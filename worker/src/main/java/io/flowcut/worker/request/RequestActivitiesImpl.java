@@ -13,7 +13,6 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelPaths;
 import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.AssemblyRun;
-import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
@@ -21,9 +20,8 @@ import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.JobStart;
-import io.flowcut.worker.run.JobStart.Opening;
 import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.run.Opening;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.service.ServiceSetup;
@@ -91,12 +89,11 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     /** Reads a request, and opens it as the owner of its output folder. */
     <T> T asJob(Function<StepProgress, Opening<T>> read) {
-        return ActivityBoundary.call(progress ->
-                JobStart.ofActivity(worker, storage, new RunTracking(environment), () -> read.apply(progress)));
+        return ActivityBoundary.call(progress -> job().open(() -> read.apply(progress)));
     }
 
-    private JobRun run(JobKind kind, Location folder) {
-        return JobStart.runOfActivity(storage.files(), new RunTracking(environment), kind, folder);
+    private CurrentJob job() {
+        return new CurrentJob(worker, storage, new RunTracking(environment));
     }
 
     @Override
@@ -193,11 +190,11 @@ final class RequestActivitiesImpl implements RequestActivities {
             RunSummary summary = published.summary();
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
             if (!staged.opened().untracked()) {
-                run(JobKind.LABELLING, published.folder())
+                job().run(JobKind.LABELLING, published.folder())
                         .finished(new LabellingRun(summary, published.folder()))
                         .ifPresent(warnings::add);
             }
-            JobStart.finishOfActivity(storage.files(), published.folder());
+            job().finish(published.folder());
             String annotations = new PackedFolder(storage.files(), published.folder())
                     .labelFile()
                     .uri();
@@ -237,9 +234,9 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public List<String> trackAssembly(Assembled made) {
-        Optional<String> warning = ActivityBoundary.call(
-                progress -> run(JobKind.ASSEMBLING, Location.of(made.request().output()))
-                        .finished(new AssemblyRun(made, System.currentTimeMillis())));
+        Optional<String> warning = ActivityBoundary.call(progress -> job().run(
+                        JobKind.ASSEMBLING, Location.of(made.request().output()))
+                .finished(new AssemblyRun(made, System.currentTimeMillis())));
         return warning.stream().toList();
     }
 

@@ -2,7 +2,7 @@ package io.flowcut.worker.request;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.JobTracker;
+import io.flowcut.worker.run.TrackJobActivitiesImpl;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
 import java.util.ArrayList;
@@ -26,7 +26,9 @@ public final class RequestPipeline implements Pipeline {
         RequestActivitiesImpl requests = new RequestActivitiesImpl(storage, config, environment);
         List<Object> activities = new ArrayList<>(steps.activities());
         activities.addAll(List.of(
-                requests, new SelfTrainActivitiesImpl(requests), JobTracker.activity(storage.files(), environment)));
+                requests,
+                new SelfTrainActivitiesImpl(requests),
+                new TrackJobActivitiesImpl(storage.files(), environment)));
         return new Steps(storage.artifacts(), activities, steps.hostQueue(), steps.check(), steps.release());
     }
 }

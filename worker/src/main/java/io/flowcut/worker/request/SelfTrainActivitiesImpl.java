@@ -19,9 +19,9 @@ import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.run.InputState;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.JobStart;
 import io.flowcut.worker.run.LabelComparison;
 import io.flowcut.worker.run.LearningInputs;
+import io.flowcut.worker.run.Opening;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
 import io.flowcut.worker.run.RunSettings;
@@ -84,8 +84,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     public Stages openSelfTraining(Object request) {
         return requests.asJob(progress -> {
             SelfTrainRequest asked = RequestReader.read(request, SelfTrainRequest.class);
-            return new JobStart.Opening<>(
-                    RequestActivitiesImpl.place(asked.output()).place(), () -> open(asked, progress));
+            return new Opening<>(RequestActivitiesImpl.place(asked.output()).place(), () -> open(asked, progress));
         });
     }
 

@@ -3,7 +3,8 @@ package io.flowcut.worker.review;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.Job;
+import io.flowcut.worker.run.JobLauncher;
+import io.flowcut.worker.run.JobListener;
 import io.flowcut.worker.run.JobStatus;
 import io.flowcut.worker.run.LearningJob;
 import io.flowcut.worker.run.RunSettings;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the job that learns from the corrections of the output under review, one round at a time. Thread-safe. */
-public final class Learner extends BackgroundTask implements Job.Listener {
+public final class Learner extends BackgroundTask implements JobListener {
     private static final Logger log = LoggerFactory.getLogger(Learner.class);
     private static final int SIGINT = 2;
     private static final Status IDLE = Status.of(State.IDLE, "");
@@ -99,10 +100,10 @@ public final class Learner extends BackgroundTask implements Job.Listener {
         // The job reads run.json, which is gone while the labels are written.
         await(() -> isCancelled() || publisher.isSettled());
         try {
-            Job job = new Job(EmbeddedService::new, new RunTracking(Map.of()), this);
+            JobLauncher launcher = new JobLauncher(EmbeddedService::new, new RunTracking(Map.of()), this);
             Optional<LearningJob.Learned> learned = isCancelled()
                     ? Optional.empty()
-                    : job.run(
+                    : launcher.run(
                             LearningJob.again(out, labels.snapshot().summary().name()),
                             setup.settings()
                                     .apply(RunSettings.toLearnAgain(labels.storage.files(), labels.output.root())),

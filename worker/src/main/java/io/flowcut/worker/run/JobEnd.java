@@ -3,6 +3,7 @@ package io.flowcut.worker.run;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.Status;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.request.RequestActivities;
 import io.temporal.api.enums.v1.WorkflowExecutionStatus;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowException;
@@ -12,13 +13,10 @@ import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.ChildWorkflowFailure;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /** How a job has ended, in MLflow's terms, and why it has no result. */
 record JobEnd(Status status, Instant time, String cause) {
-    private static final Set<String> OPENINGS =
-            Set.of("OpenLabels", "OpenAssembly", "OpenTraining", "OpenSelfTraining");
 
     static JobEnd finished(Instant time) {
         return new JobEnd(Status.FINISHED, time, "");
@@ -33,7 +31,7 @@ record JobEnd(Status status, Instant time, String cause) {
     }
 
     /**
-     * @param run as {@link Jobs#lastRun} gives it
+     * @param run as {@link Executions#lastRun} gives it
      * @return empty while it runs
      */
     static Optional<JobEnd> of(WorkflowClient client, WorkflowExecutionDescription run) {
@@ -63,8 +61,8 @@ record JobEnd(Status status, Instant time, String cause) {
                 && thrown(client, run).stream()
                         .flatMap(failure -> ExceptionUtils.getThrowableList(failure).stream())
                         .takeWhile(cause -> !(cause instanceof ChildWorkflowFailure))
-                        .anyMatch(cause ->
-                                cause instanceof ActivityFailure step && OPENINGS.contains(step.getActivityType()));
+                        .anyMatch(cause -> cause instanceof ActivityFailure step
+                                && RequestActivities.OPENINGS.contains(step.getActivityType()));
     }
 
     private static Optional<WorkflowException> thrown(WorkflowClient client, WorkflowExecutionDescription run) {

@@ -42,7 +42,7 @@ public final class JobFollower {
         }
         nextDescription = System.nanoTime() + SHORTEST.toNanos();
         // This call is not billed.
-        WorkflowExecutionDescription run = new Jobs(client).describe(id);
+        WorkflowExecutionDescription run = new Executions(client).describe(id);
         if (run.getCloseTime() == null && System.nanoTime() - next < 0) {
             return Optional.empty();
         }

@@ -1,12 +1,11 @@
 package io.flowcut.worker.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.RunManifest;
-import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.Memos;
-import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.temporal.api.common.v1.Payloads;
@@ -16,11 +15,12 @@ import io.temporal.api.workflowservice.v1.GetWorkflowExecutionHistoryRequest;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowExecutionDescription;
 import io.temporal.common.Priority;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** What the history of a job's run says of it, which the service gives without a worker. */
-record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
+public record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
     private String id() {
         return run.getExecution().getWorkflowId();
     }
@@ -31,7 +31,7 @@ record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
                 .setExecution(run.getExecution())
                 .setMaximumPageSize(1);
         var service = client.getWorkflowServiceStubs().blockingStub();
-        return Jobs.guarded(id(), "cannot be read", () -> service.getWorkflowExecutionHistory(asked.build()))
+        return Executions.guarded(id(), "cannot be read", () -> service.getWorkflowExecutionHistory(asked.build()))
                 .getHistory()
                 .getEvents(0)
                 .getWorkflowExecutionStartedEventAttributes();
@@ -49,7 +49,7 @@ record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
     Priority priority() {
         var given = start().getPriority();
         return Priority.newBuilder()
-                .setPriorityKey(given.getPriorityKey() == 0 ? Jobs.DEFAULT_PRIORITY : given.getPriorityKey())
+                .setPriorityKey(given.getPriorityKey() == 0 ? Executions.DEFAULT_PRIORITY : given.getPriorityKey())
                 .setFairnessKey(given.getFairnessKey())
                 .build();
     }
@@ -64,15 +64,31 @@ record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
                 .reduce((first, second) -> second);
     }
 
-    /** What a labelling job that is done has labelled. */
-    StagedLabels labels() {
-        if (run.getWorkflowType().equals(JobKind.LABELLING.released)) {
-            DatasetRequest request = read(start().getInput(), 0, DatasetRequest.class);
-            OpenedLabels opened = new OpenedLabels(
-                    request, request.output(), id(), run.getStartTime().toEpochMilli());
-            return new StagedLabels(opened, client.newUntypedWorkflowStub(id()).getResult(DatasetResult.class));
+    /** The folder as its request names it, if every worker would find that; else empty. */
+    public String sharedOutput() {
+        return output().filter(JobHistory::isPlace).orElse("");
+    }
+
+    /** Whether the output of a request is one that every worker would find. */
+    private static boolean isPlace(String output) {
+        try {
+            return Location.of(output).path().map(Path::isAbsolute).orElse(true);
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.BAD_INPUT);
+            return false;
         }
-        return argumentOf("PublishLabels", StagedLabels.class);
+    }
+
+    /** What a labelling job that is done has labelled. */
+    public StagedLabels labels() {
+        return ReleasedJobs.includes(run)
+                ? new ReleasedJobs(client).labels(run)
+                : argumentOf("PublishLabels", StagedLabels.class);
+    }
+
+    /** The first argument of the workflow. */
+    <T> T request(Class<T> type) {
+        return read(start().getInput(), 0, type);
     }
 
     /** What a training that is done has trained. */
@@ -81,7 +97,7 @@ record JobHistory(WorkflowClient client, WorkflowExecutionDescription run) {
     }
 
     private <T> T argumentOf(String activity, Class<T> type) {
-        return Jobs.guarded(
+        return Executions.guarded(
                 id(),
                 "cannot be read",
                 () -> client.streamHistory(id(), run.getExecution().getRunId())

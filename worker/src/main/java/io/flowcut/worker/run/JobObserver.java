@@ -1,27 +1,24 @@
 package io.flowcut.worker.run;
 
-import static io.temporal.api.enums.v1.PendingActivityState.PENDING_ACTIVITY_STATE_STARTED;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.step.Work;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.run.JobStatus.Gpu;
 import io.flowcut.worker.run.JobStatus.InWork;
 import io.flowcut.worker.run.JobStatus.Training;
 import io.flowcut.worker.run.JobStatus.Videos;
 import io.flowcut.workflows.GpuUse;
-import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.api.AssembleDataset;
 import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.LabelVideos;
 import io.flowcut.workflows.api.SelfTrain;
 import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.api.TrainModel;
 import io.flowcut.workflows.api.TrainResult;
-import io.flowcut.workflows.assembly.AssemblyWorkflow;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
 import io.flowcut.workflows.dataset.FailureReport;
 import io.flowcut.workflows.dataset.LabellingOverview;
 import io.flowcut.workflows.dataset.RunningVideo;
@@ -34,22 +31,14 @@ import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingProgress;
-import io.flowcut.workflows.training.TrainingWorkflow;
 import io.flowcut.workflows.training.Validation;
-import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.grpc.StatusRuntimeException;
-import io.temporal.api.common.v1.Payloads;
-import io.temporal.api.common.v1.WorkflowExecution;
-import io.temporal.api.failure.v1.Failure;
-import io.temporal.api.workflow.v1.PendingActivityInfo;
-import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionResponse;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowException;
 import io.temporal.client.WorkflowExecutionDescription;
 import io.temporal.client.WorkflowQueryException;
-import io.temporal.common.converter.DataConverter;
 import io.temporal.common.converter.DataConverterException;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +46,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +144,7 @@ final class JobObserver {
 
     private JobStatus running() {
         try {
-            Optional<String> waiting = waiting(execution);
+            Optional<String> waiting = pending(execution).waiting();
             if (waiting.isPresent()) {
                 return waits(waiting.get());
             }
@@ -196,7 +184,8 @@ final class JobObserver {
         switch (JobKind.of(workflow.getWorkflowType())) {
             case LABELLING -> videos = RecordedVideos.of(client, workflow).orElse(null);
             case TRAINING ->
-                heartbeat(workflow, "TrainLeg", LegHeartbeat.class)
+                pending(workflow)
+                        .heartbeat("TrainLeg", LegHeartbeat.class)
                         .filter(leg -> leg.step() > 0)
                         .ifPresent(leg -> work = new Work("steps trained", leg.step(), 0));
             case SELF_TRAINING ->
@@ -217,7 +206,7 @@ final class JobObserver {
         } catch (WorkflowQueryException e) {
             // A worker of an earlier release has answered, or the job is of one.
             queries += 3;
-            return LabellingOverview.of(client.newWorkflowStub(DatasetWorkflow.class, id));
+            return LabellingOverview.of(client.newWorkflowStub(LabelVideos.class, id));
         }
     }
 
@@ -230,7 +219,7 @@ final class JobObserver {
         List<WorkflowExecutionDescription> described = new ArrayList<>(List.of(execution));
         for (RunningVideo video : Iterables.limit(running, MOST_DESCRIBED)) {
             Optional<WorkflowExecutionDescription> child = describe(video.workflowId());
-            Optional<String> waiting = child.flatMap(this::waiting);
+            Optional<String> waiting = child.map(this::pending).flatMap(PendingTasks::waiting);
             if (waiting.isPresent()) {
                 return waits(waiting.get());
             }
@@ -255,7 +244,10 @@ final class JobObserver {
         count("frames", frames, known + known * unopened / measured, frames / Math.max(seconds, 1e-3));
         gpu = gpu(uses.stream().reduce(GpuUse.NONE, GpuUse::plus), done, total);
         videos = new Videos(whole.done(), whole.total(), failures.count(), failures.latest(), inWork);
-        work = described.stream().flatMap(one -> work(one).stream()).findFirst().orElse(null);
+        work = described.stream()
+                .flatMap(one -> pending(one).work().stream())
+                .findFirst()
+                .orElse(null);
         List<InWork> leading = opened.isEmpty() ? inWork : opened;
         String stage = leading.isEmpty() ? "" : leading.get(0).stage();
         return status(whole.state(), stage.isEmpty() ? whole.stage() : stage, "");
@@ -270,59 +262,12 @@ final class JobObserver {
         }
     }
 
-    /** Why a workflow waits for another worker, if it does. The service alone is asked: a worker that is too old cannot answer. */
-    private Optional<String> waiting(WorkflowExecutionDescription workflow) {
-        DataConverter converter = client.getOptions().getDataConverter();
-        DescribeWorkflowExecutionResponse described = workflow.getRawDescription();
-        try {
-            if (described.getPendingWorkflowTask().getAttempt() > 1) {
-                Optional<Throwable> thrown =
-                        lastTaskFailure(workflow.getExecution()).map(converter::failureToException);
-                Optional<String> cause = thrown.map(FailureCause::of).map(FailureCause::message);
-                return thrown.flatMap(NewerWorker::neededAfter)
-                        .or(() -> cause.map(why -> NewerWorker.WAITS + ": " + why));
-            }
-            for (PendingActivityInfo activity : described.getPendingActivitiesList()) {
-                if (activity.hasLastFailure() && activity.getState() != PENDING_ACTIVITY_STATE_STARTED) {
-                    Optional<String> why =
-                            NewerWorker.neededAfter(converter.failureToException(activity.getLastFailure()));
-                    if (why.isPresent()) {
-                        return why;
-                    }
-                }
-            }
-            String memo = (String) workflow.getMemo(Memos.WAITING, String.class);
-            return Optional.ofNullable(memo).filter(why -> !why.isEmpty());
-        } catch (DataConverterException e) {
-            // The reason is encrypted with a key that is not here.
-            return Optional.empty();
-        }
-    }
-
-    /** What the workflow's code threw in its last task; empty where the task timed out with its worker. */
-    private Optional<Failure> lastTaskFailure(WorkflowExecution run) {
-        return client.streamHistory(run.getWorkflowId(), run.getRunId())
-                .filter(event ->
-                        event.hasWorkflowTaskFailedEventAttributes() || event.hasWorkflowTaskCompletedEventAttributes())
-                .reduce((earlier, later) -> later)
-                .map(event -> event.getWorkflowTaskFailedEventAttributes().getFailure())
-                .filter(Failure::hasApplicationFailureInfo);
+    private PendingTasks pending(WorkflowExecutionDescription workflow) {
+        return new PendingTasks(client, workflow);
     }
 
     private JobStatus waits(String why) {
         return status("running", JobStatus.WAITING, why);
-    }
-
-    private Optional<Work> work(WorkflowExecutionDescription workflow) {
-        long frames = 0;
-        for (JsonNode details : heartbeats(workflow, any -> true, JsonNode.class)) {
-            if (details.has("what")) {
-                return Optional.of(Json.COMPACT.convertValue(details, Work.class));
-            }
-            // The steps of a chunk report their statistics. With large networks a chunk takes minutes.
-            frames += details.path("computed").asLong();
-        }
-        return frames > 0 ? Optional.of(new Work("frames into running steps", frames, 0)) : Optional.empty();
     }
 
     private Gpu gpu(GpuUse use, long done, long total) {
@@ -368,11 +313,13 @@ final class JobObserver {
                 client.newUntypedWorkflowStub(video.workflowId()).describe();
         if (part.frames() == 0) {
             // Without a pass over the chunks, a proposer's stage is nearly all the work.
-            JsonNode stats = heartbeat(described, "RunStage", JsonNode.class).orElse(MissingNode.getInstance());
+            JsonNode stats =
+                    pending(described).heartbeat("RunStage", JsonNode.class).orElse(MissingNode.getInstance());
             return stats.path("computed").asLong() + stats.path("reused").asLong();
         }
         // Once the step has stored a part, its number is a field of an object.
-        long frames = heartbeat(described, "FindObjects", JsonNode.class)
+        long frames = pending(described)
+                .heartbeat("FindObjects", JsonNode.class)
                 .map(details -> details.isNumber()
                         ? details.asLong()
                         : details.path("frames").asLong())
@@ -381,9 +328,9 @@ final class JobObserver {
     }
 
     private JobStatus training() {
-        TrainingProgress progress = query(client.newWorkflowStub(TrainingWorkflow.class, id)::training);
+        TrainingProgress progress = query(client.newWorkflowStub(TrainModel.class, id)::training);
         // Its workflow only knows of finished legs.
-        Optional<LegHeartbeat> leg = heartbeat(execution, "TrainLeg", LegHeartbeat.class);
+        Optional<LegHeartbeat> leg = pending(execution).heartbeat("TrainLeg", LegHeartbeat.class);
         Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
         count("steps", last.map(StepReport::step).orElse(progress.step()), progress.steps(), perSecond(last));
         training = training(progress.round(), progress.rounds(), last, progress.best(), progress.runUrl());
@@ -400,30 +347,8 @@ final class JobObserver {
         return step.map(report -> 1 / report.seconds()).orElse(0.0);
     }
 
-    /** What an activity at work told with its last heartbeat. */
-    private <T> Optional<T> heartbeat(WorkflowExecutionDescription workflow, String name, Class<T> type) {
-        return heartbeats(workflow, name::equals, type).stream().findFirst();
-    }
-
-    private <T> List<T> heartbeats(WorkflowExecutionDescription workflow, Predicate<String> name, Class<T> type) {
-        DataConverter converter = client.getOptions().getDataConverter();
-        List<T> told = new ArrayList<>();
-        for (PendingActivityInfo activity : workflow.getRawDescription().getPendingActivitiesList()) {
-            Payloads details = activity.getHeartbeatDetails();
-            if (name.test(activity.getActivityType().getName()) && details.getPayloadsCount() > 0) {
-                try {
-                    Optional.ofNullable(converter.fromPayloads(0, Optional.of(details), type, type))
-                            .ifPresent(told::add);
-                } catch (DataConverterException e) {
-                    // One that has finished nothing yet may only say that it lives.
-                }
-            }
-        }
-        return told;
-    }
-
     private JobStatus assembling() {
-        Progress progress = query(client.newWorkflowStub(AssemblyWorkflow.class, id)::progress);
+        Progress progress = query(client.newWorkflowStub(AssembleDataset.class, id)::progress);
         count("steps", progress.done(), progress.total(), progress.done() / Math.max(seconds(), 1e-3));
         return status(progress.state(), progress.stage(), "");
     }

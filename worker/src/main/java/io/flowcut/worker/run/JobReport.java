@@ -22,8 +22,8 @@ public record JobReport(
         Priority order = history.priority();
         try {
             String output = history.output().orElse("");
-            String owed = new Jobs(client)
-                    .find(TrackJob.id(Jobs.firstRun(run)))
+            String owed = new Executions(client)
+                    .find(TrackJob.id(Executions.firstRun(run)))
                     .map(tracking -> owed(tracking, JobKind.of(run.getWorkflowType()), status, output))
                     .orElse("");
             return new JobReport(status, output, order.getPriorityKey(), order.getFairnessKey(), owed);

@@ -3,34 +3,25 @@ package io.flowcut.worker.run;
 import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.AccessCheck;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.KeptInputs;
-import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
-import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.output.Claim;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
-import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.tracking.TrackJob;
 import io.flowcut.workflows.tracking.TrackedJob;
-import io.flowcut.workflows.upgrade.WrongWorker;
-import io.temporal.activity.Activity;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowExecutionDescription;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -64,7 +55,7 @@ public final class JobStart implements AutoCloseable {
     private String lastWait = "";
 
     /** @param config how this process works */
-    JobStart(
+    public JobStart(
             FlowCutConfig config,
             Storage storage,
             Location folder,
@@ -80,72 +71,10 @@ public final class JobStart implements AutoCloseable {
         tracker = new JobTracker(client, storage.files(), tracking);
     }
 
-    /**
-     * Does all that for the workflow of this thread's activity, unless a command, a self-training or an earlier attempt has done it. A request that cannot be opened is
-     * tracked too, so that it has a failed run.
-     *
-     * @param read checks the request, and writes nothing
-     */
-    public static <T> T ofActivity(
-            FlowCutConfig worker, Storage storage, RunTracking tracking, Supplier<Opening<T>> read) {
-        WorkflowClient client = Activity.getExecutionContext().getWorkflowClient();
-        if (EmbeddedService.serves(client)) {
-            return read.get().open().get();
-        }
-        Jobs jobs = new Jobs(client);
-        WorkflowExecutionDescription job =
-                jobs.describe(TrackingActivitiesImpl.currentWorkflow().id());
-        if (jobs.isStage(job)) {
-            return read.get().open().get();
-        }
-        try {
-            Opening<T> opening = read.get();
-            try (JobStart start = new JobStart(worker, storage, opening.folder(), client, tracking, LOG::info)) {
-                return start.open(job, opening.open());
-            } catch (OutputTaken e) {
-                // The workflow offers the step again after a timer, so the wait takes no slot that the owner may need.
-                throw opening.waitsForOwner()
-                        ? WrongWorker.failure(
-                                Activity.getExecutionContext().getInfo().getActivityType(), e.waits())
-                        : e;
-            }
-        } catch (FlowCutException e) {
-            String output = new JobHistory(client, job)
-                    .output()
-                    .filter(JobStart::isPlace)
-                    .orElse("");
-            jobs.track(
-                    TrackedJob.of(job.getExecution().getWorkflowId(), Jobs.firstRun(job), output, 0),
-                    Optional.of(JobContext.current().orElseGet(() -> tracking.contextOf("", "", ""))));
-            throw e;
-        }
-    }
-
-    /**
-     * A request that was read.
-     *
-     * @param open looks up what it names, and may write to its output folder
-     * @param waitsForOwner whether the job waits while another one owns the folder, and is not refused
-     */
-    public record Opening<T>(Location folder, Supplier<T> open, boolean waitsForOwner) {
-        public Opening(Location folder, Supplier<T> open) {
-            this(folder, open, /* waitsForOwner= */ false);
-        }
-    }
-
-    /** Whether the output of a request is one that every worker would find. */
-    static boolean isPlace(String output) {
-        try {
-            return Location.of(output).path().map(Path::isAbsolute).orElse(true);
-        } catch (FlowCutException e) {
-            e.rethrowUnless(ErrorType.BAD_INPUT);
-            return false;
-        }
-    }
-
-    private <T> T open(WorkflowExecutionDescription job, Supplier<T> open) {
+    /** Takes all steps for a job that an application has started, and opens its request once it owns the folder. */
+    public <T> T admit(WorkflowExecutionDescription job, Supplier<T> open) {
         String id = job.getExecution().getWorkflowId();
-        String firstRun = Jobs.firstRun(job);
+        String firstRun = Executions.firstRun(job);
         checkAccess();
         claim(id, JobKind.of(job.getWorkflowType()));
         T opened = open.get();
@@ -155,30 +84,10 @@ public final class JobStart implements AutoCloseable {
         }
         JobContext context = JobContext.current().orElseGet(this::context);
         if (JobContext.current().isEmpty()) {
-            new Jobs(client).tell(id, context);
+            new Executions(client).tell(id, context);
         }
         handOver(firstRun, Optional.of(context));
         return opened;
-    }
-
-    /** The run of the job whose step this thread runs. */
-    public static JobRun runOfActivity(FileSystem files, RunTracking tracking, JobKind kind, Location folder) {
-        boolean durable = !EmbeddedService.serves(Activity.getExecutionContext().getWorkflowClient());
-        Optional<WorkflowRun> workflow =
-                Optional.of(TrackingActivitiesImpl.currentWorkflow()).filter(any -> durable);
-        return tracking.of(files, folder, kind.verb, workflow);
-    }
-
-    /** Notes that the job of this thread's activity has written all that it will, so that a local command need not wait for {@link TrackJob}. */
-    public static void finishOfActivity(FileSystem files, Location folder) {
-        WorkflowClient client = Activity.getExecutionContext().getWorkflowClient();
-        if (!EmbeddedService.serves(client)) {
-            WorkflowRun run = TrackingActivitiesImpl.currentWorkflow();
-            new Jobs(client)
-                    .find(run.id(), run.runId())
-                    .flatMap(job -> Claim.ofJob(files, folder, Jobs.firstRun(job)))
-                    .ifPresent(claim -> Claim.write(files, folder, claim.owner().asFinished()));
-        }
     }
 
     /** @throws FlowCutException that names a permission which the job would lack in its store or its output folder */
@@ -323,7 +232,8 @@ public final class JobStart implements AutoCloseable {
         Claim.Owner owner = claim.orElseThrow().owner().startedAs(firstRun);
         claim = Optional.of(Claim.write(storage.files(), folder, owner));
         close();
-        new Jobs(client).track(TrackedJob.of(owner.job(), firstRun, folder.uri(), System.currentTimeMillis()), context);
+        new TrackJobClient(client)
+                .start(TrackedJob.of(owner.job(), firstRun, folder.uri(), System.currentTimeMillis()), context);
     }
 
     JobTracker tracker() {

@@ -30,34 +30,34 @@ import org.slf4j.LoggerFactory;
  *
  * @param order which job's steps go first, where the user has said so; its videos and their steps inherit it
  */
-record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Priority> order) {
+record JobSubmitter(JobSession job, Submission<?> submission, Optional<Priority> order) {
     private static final Logger LOG = LoggerFactory.getLogger(JobSubmitter.class);
 
     /** How long a job that is started anew may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
     private static final long CANCELLATION_MINUTES = 5;
 
     /** @throws FlowCutException of type Config when another job owns the output, or this one is at work on inputs that have changed, and is not to run again */
-    Jobs.Submitted submit(Jobs.Existing existing) {
+    Submission.State submit(Submission.Existing existing) {
         Map<String, String> inputs = InputState.of(submission.opened(), job.storage());
         job.start().claim(submission.id(), submission.kind());
         Optional<WorkflowExecutionDescription> earlier =
-                job.service().durable() ? new Jobs(client()).find(submission.id()) : Optional.empty();
+                job.service().durable() ? new Executions(client()).find(submission.id()) : Optional.empty();
         if (earlier.isPresent()) {
             WorkflowExecutionDescription run = earlier.get();
-            boolean again = existing == Jobs.Existing.RUN_AGAIN;
+            boolean again = existing == Submission.Existing.RUN_AGAIN;
             if (run.getCloseTime() == null) {
                 Optional<String> change = change(run, inputs, again);
                 if (change.isEmpty()) {
-                    job.start().handOver(Jobs.firstRun(run), Optional.empty());
-                    return Jobs.Submitted.RUNNING;
+                    job.start().handOver(Executions.firstRun(run), Optional.empty());
+                    return Submission.State.RUNNING;
                 }
                 cancelAndWait(change.get());
-                job.start().replace(Jobs.firstRun(run));
+                job.start().replace(Executions.firstRun(run));
             } else if (run.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_COMPLETED
                     && !again
                     && !submission.overwritten()
                     && hasInputs(run, inputs)) {
-                return Jobs.Submitted.DONE;
+                return Submission.State.DONE;
             }
         }
         Optional<JobContext> context =
@@ -67,7 +67,7 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
         if (job.service().durable()) {
             job.start().handOver(firstRun, context);
         }
-        return Jobs.Submitted.STARTED;
+        return Submission.State.STARTED;
     }
 
     private WorkflowClient client() {
@@ -130,7 +130,7 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
                             + ", but no worker has ended it yet; submit it again later",
                     e);
         } catch (WorkflowException | StatusRuntimeException e) {
-            throw Jobs.refused("job " + id + " cannot be cancelled", e);
+            throw Executions.refused("job " + id + " cannot be cancelled", e);
         }
     }
 
@@ -145,9 +145,9 @@ record JobSubmitter(Job.Opened job, Job.Submission<?> submission, Optional<Prior
                 .setPriority(order.orElseGet(Priority::getDefaultInstance))
                 .build();
         try {
-            return new Jobs(client()).start(submission.kind().workflow, options, context, submission.arguments());
+            return new Executions(client()).start(submission.kind().workflow, options, context, submission.arguments());
         } catch (WorkflowException | StatusRuntimeException e) {
-            FlowCutException refusal = Jobs.refused("the job cannot be started", e);
+            FlowCutException refusal = Executions.refused("the job cannot be started", e);
             job.start().abandon(JobEnd.failed(refusal));
             throw refusal;
         }

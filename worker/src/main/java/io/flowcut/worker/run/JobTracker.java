@@ -1,6 +1,5 @@
 package io.flowcut.worker.run;
 
-import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -15,35 +14,22 @@ import io.flowcut.worker.output.Claim;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.tracking.TrackJob;
-import io.flowcut.workflows.tracking.TrackJobActivities;
 import io.flowcut.workflows.tracking.TrackedJob;
-import io.temporal.activity.Activity;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowExecutionDescription;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Observes a job, and tells its {@link JobRun} what the job cannot say itself: how far it is, and how it ended without a result. It also keeps and frees the job's claim.
+ * Tells the {@link JobRun} of a job what the job cannot say itself: how far it is, and how it ended without a result. The job's claim is freed once that end is recorded.
  * {@link TrackJob} does that on a worker, and so does a command that waits for the job, which may be the only one to know the MLflow server.
  */
 public final class JobTracker {
-    /** How long {@link TrackJob} finally waits for each query. */
-    static final Duration OF_A_QUERY = Duration.ofSeconds(25);
-
-    /** Less than the time between two checks, so each of them renews the claim. */
-    private static final Duration RENEWAL = Duration.ofSeconds(20);
-
-    private static final Logger LOG = LoggerFactory.getLogger(JobTracker.class);
 
     private final WorkflowClient client;
     private final FileSystem files;
@@ -53,15 +39,6 @@ public final class JobTracker {
         this.client = client;
         this.files = files;
         this.tracking = tracking;
-    }
-
-    /** The activity of {@link TrackJob}. */
-    public static TrackJobActivities activity(FileSystem files, Map<String, String> environment) {
-        return job -> {
-            WorkflowClient client = Activity.getExecutionContext().getWorkflowClient();
-            JobTracker tracker = new JobTracker(client, files, new RunTracking(environment));
-            return ActivityBoundary.call(progress -> tracker.check(job, () -> progress.finished(0)));
-        };
     }
 
     JobRun run(TrackedJob job, JobKind kind) {
@@ -74,55 +51,6 @@ public final class JobTracker {
                 .filter(run -> !run.isEmpty())
                 .map(run -> new WorkflowRun(client.getOptions().getNamespace(), id, run));
         return tracking.of(files, folder, kind.verb, workflow);
-    }
-
-    /** One check of {@link TrackJob}. */
-    TrackedJob check(TrackedJob job, Runnable alive) {
-        Optional<WorkflowExecutionDescription> described = new Jobs(client).lastRun(job.id(), job.firstRun());
-        Optional<Instant> closed = described.isPresent()
-                ? Optional.ofNullable(described.get().getCloseTime())
-                : Optional.of(job.endedMillis() > 0 ? Instant.ofEpochMilli(job.endedMillis()) : Instant.now());
-        String owed;
-        try {
-            if (closed.isEmpty()) {
-                return checkRunning(job, described.orElseThrow());
-            }
-            Pushed pushed = settle(job, described, alive);
-            pushed.leftOut().forEach(line -> LOG.warn("job {}: {}", job.id(), line));
-            owed = pushed.trouble().orElse("");
-        } catch (TrackingException | FlowCutException e) {
-            owed = FlowCutException.oneLine(String.valueOf(e.getMessage()));
-        }
-        long ended = closed.map(Instant::toEpochMilli).orElse(0L);
-        return new TrackedJob(job.id(), job.firstRun(), job.output(), job.run(), job.renewedMillis(), ended, owed, 0);
-    }
-
-    private TrackedJob checkRunning(TrackedJob job, WorkflowExecutionDescription described) {
-        long now = System.currentTimeMillis();
-        long renewed = job.renewedMillis();
-        if (now - renewed > RENEWAL.toMillis()) {
-            claim(job).ifPresent(claim -> claim.renew(files));
-            renewed = now;
-        }
-        JobKind kind = JobKind.of(described.getWorkflowType());
-        Optional<TrackedJob.Run> run = job.run();
-        long askAfter = job.askAfterMillis();
-        String owed = job.owed();
-        if (showsProgress(kind) && now >= askAfter) {
-            JobObserver observer = new JobObserver(client, described, 0, JobObserver.Detail.BRIEF);
-            JobStatus status = observer.status();
-            Duration age = Duration.ofSeconds((long) status.seconds());
-            askAfter = now
-                    + JobFollower.pause(observer.queries(), observer.isLarge(), age, OF_A_QUERY)
-                            .toMillis();
-            try {
-                run = show(job, kind, status, now);
-                owed = "";
-            } catch (TrackingException e) {
-                owed = FlowCutException.oneLine(String.valueOf(e.getMessage()));
-            }
-        }
-        return new TrackedJob(job.id(), job.firstRun(), job.output(), run, renewed, 0, owed, askAfter);
     }
 
     /** A training sends its curves itself. */
@@ -258,7 +186,7 @@ public final class JobTracker {
         files.delete(claim.file());
     }
 
-    private Optional<Claim> claim(TrackedJob job) {
+    Optional<Claim> claim(TrackedJob job) {
         return job.output().isEmpty()
                 ? Optional.empty()
                 : Claim.ofJob(files, Location.of(job.output()), job.firstRun());

@@ -1,7 +1,9 @@
 package io.flowcut.worker.run;
 
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.TrackingException;
+import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.Pollers;
 import io.flowcut.worker.service.TemporalService;
@@ -11,6 +13,7 @@ import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.tracking.TrackJob;
 import io.flowcut.workflows.tracking.TrackedJob;
+import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowExecutionDescription;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Waits for the end of a job in a command, and shows its progress to the user and to MLflow. */
-final class JobWatch {
+public final class JobWatch {
     private static final Logger LOG = LoggerFactory.getLogger(JobWatch.class);
     private static final long LOOK_MILLISECONDS = 50;
     private static final long MLFLOW_NANOSECONDS = TimeUnit.SECONDS.toNanos(30);
 
     private final TemporalService service;
-    private final Job.Listener listener;
+    private final JobListener listener;
     private final JobKind kind;
     private final JobTracker tracker;
     private final JobFollower follower;
@@ -38,14 +41,37 @@ final class JobWatch {
     private long nextSending = System.nanoTime();
 
     /** @param output URI of its folder; empty where the job names none */
-    JobWatch(TemporalService service, String id, String output, Job.Listener listener, JobTracker tracker) {
+    JobWatch(TemporalService service, String id, String output, JobListener listener, JobTracker tracker) {
         this.service = service;
         this.listener = listener;
         this.tracker = tracker;
-        WorkflowExecutionDescription run = new Jobs(service.client()).describe(id);
+        WorkflowExecutionDescription run = new Executions(service.client()).describe(id);
         kind = JobKind.of(run.getWorkflowType());
-        job = TrackedJob.of(id, service.durable() ? Jobs.firstRun(run) : "", output, System.currentTimeMillis());
+        job = TrackedJob.of(id, service.durable() ? Executions.firstRun(run) : "", output, System.currentTimeMillis());
         follower = new JobFollower(service.client(), id, 0, service.durable());
+    }
+
+    /**
+     * Waits for a job that this command has not started.
+     *
+     * @return false when the stop was requested first; the job goes on
+     * @throws FlowCutException with the cause of a job that failed
+     */
+    public static boolean awaitWorkers(
+            TemporalService service,
+            String id,
+            FileSystem files,
+            RunTracking tracking,
+            JobListener listener,
+            StopSignal stop) {
+        WorkflowClient client = service.client();
+        String output = new JobHistory(client, new Executions(client).describe(id)).sharedOutput();
+        JobWatch watch = new JobWatch(service, id, output, listener, new JobTracker(client, files, tracking));
+        try {
+            return watch.await(() -> stop.exitCode().isPresent());
+        } finally {
+            watch.settle(/* own= */ false);
+        }
     }
 
     /**
@@ -93,7 +119,7 @@ final class JobWatch {
     }
 
     private Optional<WorkflowExecutionDescription> described() {
-        return new Jobs(service.client()).lastRun(job.id(), job.firstRun());
+        return new Executions(service.client()).lastRun(job.id(), job.firstRun());
     }
 
     /**
@@ -114,7 +140,7 @@ final class JobWatch {
             }
             Pushed pushed = tracker.settle(job, ended, () -> {});
             if (own && pushed.trouble().isEmpty() && !Pollers.hasWorker(service.client(), TaskQueues.CPU)) {
-                new Jobs(service.client()).endTracking(job.firstRun());
+                new TrackJobClient(service.client()).end(job.firstRun());
             }
             return pushed;
         });

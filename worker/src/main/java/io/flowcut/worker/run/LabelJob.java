@@ -34,7 +34,7 @@ public record LabelJob(
         boolean append,
         boolean tracked,
         Optional<PipelineConfig> given)
-        implements Job.Kind<LabelJob.Labelled> {
+        implements Job<LabelJob.Labelled> {
     private static final int MOST_NAMED = 500;
 
     public LabelJob {
@@ -67,7 +67,7 @@ public record LabelJob(
     public record Labelled(RunSummary summary, String report, Location folder, Optional<String> page) {}
 
     @Override
-    public Job.Submission<Labelled> submission(Job.Opened job) {
+    public Submission<Labelled> submission(JobSession job) {
         PipelineConfig resolved = job.checkedPipeline();
         PipelineConfig asRequested = ConfigLoader.ofRequest(
                         settings(job, given.orElse(resolved)), PipelineConfig.DEFAULT)
@@ -83,11 +83,11 @@ public record LabelJob(
     }
 
     /** The labels that this job asks for. Their inputs are as the user typed them, since messages name them. */
-    RequestedLabels labels(Job.Opened job) {
+    RequestedLabels labels(JobSession job) {
         return new RequestedLabels(request(job, inputs), "", job.preparation());
     }
 
-    <T> Job.Submission<T> submission(Job.Opened job, OpenedLabels found, Function<JobResult, T> result) {
+    <T> Submission<T> submission(JobSession job, OpenedLabels found, Function<JobResult, T> result) {
         DatasetRequest request = found.request();
         String id = WorkflowIds.dataset(request.to(name, found.output()));
         List<String> aliases = Stream.concat(Stream.of(found.job()), found.aliases().stream())
@@ -110,15 +110,15 @@ public record LabelJob(
                 name,
                 "Method: " + Markdown.longCode(Provenance.of(request.config()).toString()),
                 Map.of("dataset", name, "videos", request.videos()));
-        return new Job.Submission<>(JobKind.LABELLING, request(job, places), opened, shown, overwritten, result);
+        return new Submission<>(JobKind.LABELLING, request(job, places), opened, shown, overwritten, result);
     }
 
-    private LabelRequest request(Job.Opened job, List<String> places) {
+    private LabelRequest request(JobSession job, List<String> places) {
         return new LabelRequest(
                 places, job.output().uri(), settings(job, job.config().pipeline()), Optional.of(name), replace, append);
     }
 
-    private static Map<String, Object> settings(Job.Opened job, PipelineConfig pipeline) {
+    private static Map<String, Object> settings(JobSession job, PipelineConfig pipeline) {
         return Submissions.forAllWorkers(ConfigLoader.asRequest(pipeline), job.config());
     }
 }

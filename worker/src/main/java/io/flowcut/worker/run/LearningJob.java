@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param replace whether the outputs of another request may be written over
  */
 public record LearningJob(List<String> inputs, String name, String out, boolean replace)
-        implements Job.Kind<LearningJob.Learned> {
+        implements Job<LearningJob.Learned> {
 
     /** @param summary run.json of the model's labels */
     public record Learned(SelfTrainResult result, RunSummary summary, String report) {}
@@ -31,7 +31,7 @@ public record LearningJob(List<String> inputs, String name, String out, boolean 
     }
 
     @Override
-    public Job.Submission<Learned> submission(Job.Opened job) {
+    public Submission<Learned> submission(JobSession job) {
         job.checkedPipeline();
 
         return Submissions.selfTraining(job.config(), inputs, out, name, Optional.empty(), replace, JobResult::learned);

@@ -225,7 +225,7 @@ final class OutputOwnership implements AutoCloseable {
         Claim.Owner other = claim.owner();
         boolean durable = !owner.service().isEmpty();
         Optional<WorkflowExecutionDescription> run =
-                durable ? new Jobs(client).lastRun(other.job(), other.firstRun()) : Optional.empty();
+                durable ? new Executions(client).lastRun(other.job(), other.firstRun()) : Optional.empty();
         if (run.isPresent()) {
             return judgeRun(run.get());
         }
@@ -309,15 +309,14 @@ final class OutputOwnership implements AutoCloseable {
                 .filter(any -> !owner.service().isEmpty())
                 .map(output -> output.owner(files))
                 .filter(job -> !job.isEmpty())
-                .flatMap(this::running)
-                .filter(run -> run.getWorkflowType().equals(JobKind.LABELLING.released))
+                .flatMap(new ReleasedJobs(client)::runningLabelling)
                 .map(this::judgeRun)
                 .filter(Taken.class::isInstance)
                 .map(Taken.class::cast);
     }
 
     private Optional<WorkflowExecutionDescription> running(String job) {
-        return owner.service().isEmpty() ? Optional.empty() : new Jobs(client).running(job);
+        return owner.service().isEmpty() ? Optional.empty() : new Executions(client).running(job);
     }
 
     private synchronized Claim hold() {

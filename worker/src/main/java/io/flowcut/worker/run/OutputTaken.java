@@ -6,7 +6,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.util.Optional;
 
 /** Another job owns the output folder that a job asks for. */
-final class OutputTaken extends FlowCutException {
+public final class OutputTaken extends FlowCutException {
     private final String owner;
     private final Optional<String> localJob;
 
@@ -22,7 +22,7 @@ final class OutputTaken extends FlowCutException {
     }
 
     /** What the status of a job says that waits for the owner. */
-    String waits() {
+    public String waits() {
         return "waits for its output folder, which belongs to " + owner;
     }
 

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Labels a few seconds from the middle of a few videos of a job, and estimates from that how long all of it would take.  */
-public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewed> {
+public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
     private static final Logger LOG = LoggerFactory.getLogger(PreviewJob.class);
 
     private static final int SAMPLED = 3;
@@ -45,7 +45,7 @@ public record PreviewJob(LabelJob whole) implements Job.Kind<PreviewJob.Previewe
     public record Previewed(LabelJob.Labelled sample, int videos, long frames, boolean exact, double seconds) {}
 
     @Override
-    public Job.Submission<Previewed> submission(Job.Opened job) {
+    public Submission<Previewed> submission(JobSession job) {
         PipelineConfig config = job.checkedPipeline();
         Preparation preparation = job.preparation();
         FileSystem files = job.storage().files();

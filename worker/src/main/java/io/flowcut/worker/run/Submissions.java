@@ -47,7 +47,7 @@ public final class Submissions {
      *
      * @param labels output folders of labelling runs and annotated datasets, or their URIs
      */
-    public static Job.Kind<AssemblyResult> assembly(List<String> labels, String name) {
+    public static Job<AssemblyResult> assembly(List<String> labels, String name) {
         if (labels.size() > AssemblyRequest.MOST_LABELS) {
             throw FlowCutException.badInput(
                     labels.size() + " label outputs", "at most " + AssemblyRequest.MOST_LABELS + " at a time");
@@ -75,7 +75,7 @@ public final class Submissions {
                     request.output(),
                     ConfigLoader.asRequest(FlowCutConfig.DEFAULT.with(config)),
                     Optional.of(name));
-            return new Job.Submission<>(
+            return new Submission<>(
                     JobKind.ASSEMBLING, given, request, shown, /* overwritten= */ false, JobResult::assembled);
         };
     }
@@ -84,10 +84,10 @@ public final class Submissions {
      * Trains a model on an assembled dataset.
      *
      * @param model name in MLflow's registry that the model becomes a version of; empty: it is not registered
-     * @param releasedLoop what the same command meant in release 0.5.0. If that job is still running, it is joined, since a second one would share its output
+     * @param releasedLoop what the same command meant in release 0.5.0
      * @param given the keys of the settings that the user has given
      */
-    public static Job.Kind<TrainingResult> training(
+    public static Job<TrainingResult> training(
             String dataset,
             String name,
             Optional<String> model,
@@ -102,12 +102,13 @@ public final class Submissions {
                     new TrainingRequest(name, uri, job.output().uri(), config, model, attributes, Optional.empty());
             TrainingConfig usual = job.config().training();
             TrainingRequest released = requestOf.apply(Settings.with(usual, Map.of("loop", releasedLoop)));
-            TrainingRequest request = isRunning(job, WorkflowIds.training(released))
-                    ? released
-                    : registry.withChampion(
-                            requestOf.apply(EarlierModel.inheritSize(
-                                    usual, given, job.storage().files())),
-                            job.storage());
+            TrainingRequest request =
+                    job.service().durable() && new ReleasedJobs(job.service().client()).isRunning(released)
+                            ? released
+                            : registry.withChampion(
+                                    requestOf.apply(EarlierModel.inheritSize(
+                                            usual, given, job.storage().files())),
+                                    job.storage());
             String id = WorkflowIds.training(request);
             WorkflowOptions shown =
                     shown(id, "Train the model", name, output(job.output().uri()), Map.of("training", name));
@@ -117,18 +118,13 @@ public final class Submissions {
                     ConfigLoader.asRequest(Settings.with(FlowCutConfig.DEFAULT, Map.of("training", request.config()))),
                     Optional.of(name),
                     model);
-            return new Job.Submission<>(
+            return new Submission<>(
                     JobKind.TRAINING, asked, request, shown, /* overwritten= */ false, JobResult::trained);
         };
     }
 
-    private static boolean isRunning(Job.Opened job, String id) {
-        return job.service().durable()
-                && new Jobs(job.service().client()).running(id).isPresent();
-    }
-
     /** Labels videos, trains a model on the labels, and labels the videos again with it. */
-    public static Job.Kind<SelfTrainResult> selfTraining(List<String> inputs, String name, Optional<String> model) {
+    public static Job<SelfTrainResult> selfTraining(List<String> inputs, String name, Optional<String> model) {
         return job -> {
             job.checkedPipeline();
             NetworkConfig network = job.config().training().network();
@@ -146,7 +142,7 @@ public final class Submissions {
     }
 
     /** @param replace whether the outputs of another request may be written over */
-    static <T> Job.Submission<T> selfTraining(
+    static <T> Submission<T> selfTraining(
             FlowCutConfig config,
             List<String> inputs,
             String output,
@@ -161,7 +157,7 @@ public final class Submissions {
         String id = WorkflowIds.selfTraining(name, places, out, settings);
         String action = config.pipeline().prompts().learn() ? "Learn and label" : "Self-train";
         WorkflowOptions shown = shown(id, action, name, output(out), Map.of("dataset", name));
-        return new Job.Submission<>(JobKind.SELF_TRAINING, request, request, shown, /* overwritten= */ false, result);
+        return new Submission<>(JobKind.SELF_TRAINING, request, request, shown, /* overwritten= */ false, result);
     }
 
     /** The settings of a request, which names places as every worker finds them. */

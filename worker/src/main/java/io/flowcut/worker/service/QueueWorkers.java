@@ -6,15 +6,13 @@ import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.observability.AroundActivities;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
-import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
+import io.flowcut.workflows.released.ReleasedWorkflows;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.tracking.TrackJobActivities;
 import io.flowcut.workflows.tracking.TrackJobImpl;
-import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
@@ -165,15 +163,13 @@ final class QueueWorkers extends AroundActivities {
                 beginners.add(worker);
             } else {
                 worker.registerWorkflowImplementationTypes(
-                        DatasetWorkflowImpl.class,
                         VideoWorkflowImpl.class,
-                        AssemblyWorkflowImpl.class,
-                        TrainingWorkflowImpl.class,
                         LabelVideosImpl.class,
                         AssembleDatasetImpl.class,
                         TrainModelImpl.class,
                         SelfTrainImpl.class,
                         TrackJobImpl.class);
+                ReleasedWorkflows.IMPLEMENTATIONS.forEach(worker::registerWorkflowImplementationTypes);
             }
         }
         if (polled.contains(WorkerQueue.GPU) || polled.contains(WorkerQueue.ONDEMAND)) {

@@ -14,6 +14,7 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.request.RequestActivities;
 import io.flowcut.workflows.tracking.TrackJobActivities;
 import io.flowcut.workflows.upgrade.WrongWorker;
 import io.flowcut.workflows.video.ChunkRequest;
@@ -60,9 +61,6 @@ final class StepGate extends WorkerInterceptorBase {
 
     /** The first steps of the jobs that commands open. */
     private static final Set<String> FIRST = Set.of("IndexManifest", "SelectSegments", "OpenData");
-
-    /** The steps that open the requests of applications. They test the permissions themselves. */
-    private static final Set<String> OPENING = Set.of("OpenLabels", "OpenAssembly", "OpenTraining", "OpenSelfTraining");
 
     private final ArtifactStore store;
     private final Optional<OwnJob> own;
@@ -133,16 +131,18 @@ final class StepGate extends WorkerInterceptorBase {
             return output;
         } catch (ApplicationFailure e) {
             if (e.getCause() instanceof ModelNotHere lack) {
-                throw refuse(context, input.getArguments(), lack);
+                throw refuseWithoutModel(context, input.getArguments(), lack);
             }
-            throw HostFault.behind(e).flatMap(fault -> refuse(context, fault)).orElse(e);
+            throw HostFault.behind(e)
+                    .flatMap(fault -> refuseAfterFault(context, fault))
+                    .orElse(e);
         }
     }
 
     private void admit(ActivityExecutionContext context, JobContext job) {
         try {
             if (!storeIds.contains(job.storeId()) && !store.hasId(job.storeId())) {
-                throw refuse(context, job);
+                throw refuseOtherStore(context, job);
             }
             storeIds.add(job.storeId());
             // The job's opener may be another user than this worker.
@@ -155,7 +155,7 @@ final class StepGate extends WorkerInterceptorBase {
         }
     }
 
-    private ApplicationFailure refuse(ActivityExecutionContext context, JobContext job) {
+    private ApplicationFailure refuseOtherStore(ActivityExecutionContext context, JobContext job) {
         String ownStore = store.location().toString();
         String other = ownStore.equals(job.store())
                 ? "another store under that name, as where a disk is not shared or was emptied"
@@ -173,7 +173,8 @@ final class StepGate extends WorkerInterceptorBase {
                         + " (storage.uri)");
     }
 
-    private ApplicationFailure refuse(ActivityExecutionContext context, Object[] arguments, ModelNotHere lack) {
+    private ApplicationFailure refuseWithoutModel(
+            ActivityExecutionContext context, Object[] arguments, ModelNotHere lack) {
         DetectorConfig detector = ((ChunkRequest) arguments[0]).config().detector();
         if (isNews(detector.sha256())) {
             LOG.warn(
@@ -188,7 +189,7 @@ final class StepGate extends WorkerInterceptorBase {
     }
 
     /** Empty where access has been denied so often that the step is to fail. */
-    private Optional<ApplicationFailure> refuse(ActivityExecutionContext context, HostFault fault) {
+    private Optional<ApplicationFailure> refuseAfterFault(ActivityExecutionContext context, HostFault fault) {
         ActivityInfo step = context.getInfo();
         if (isNews(HostFault.class.getName())) {
             LOG.warn(
@@ -207,7 +208,8 @@ final class StepGate extends WorkerInterceptorBase {
     }
 
     private boolean isDeniedToAll(String type, int refusals) {
-        if (FIRST.contains(type) || OPENING.contains(type)) {
+        // The steps that open the requests of applications test the permissions themselves.
+        if (FIRST.contains(type) || RequestActivities.OPENINGS.contains(type)) {
             return refusals > MOST_DENIALS_AT_THE_START;
         }
         // A worker that fails at every such step and keeps polling may take one any number of times before a busy sound

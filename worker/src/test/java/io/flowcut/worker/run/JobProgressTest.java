@@ -49,7 +49,7 @@ class JobProgressTest {
                         Optional.empty(),
                         List.of("features.model=motion", "storage.scratch=" + folder.resolve("scratch")));
 
-        new Job(EmbeddedService::new, new RunTracking(Map.of()), new Display())
+        new JobLauncher(EmbeddedService::new, new RunTracking(Map.of()), new Display())
                 .run(
                         new LabelJob(List.of(clip.toString()), "t"),
                         config,
@@ -63,7 +63,7 @@ class JobProgressTest {
         assertThat(works).contains("probe: 6 of 12 frames of probe", "export: 6 of 12 frames of exportMasks");
     }
 
-    private final class Display implements Job.Listener {
+    private final class Display implements JobListener {
         @Override
         public void progress(JobStatus status) {
             shown.add(status.done());

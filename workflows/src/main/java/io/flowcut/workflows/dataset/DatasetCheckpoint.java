@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a run of DatasetWorkflow hands to the next one; as large for 100,000 videos as for one.
+ * What a run of a labelling workflow hands to the next one; as large for 100,000 videos as for one.
  *
  * @param startedMillis workflow time of the first run's start, moved on by the length of every pause, in milliseconds
  *     since 1970

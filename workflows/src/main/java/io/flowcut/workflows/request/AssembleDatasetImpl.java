@@ -2,12 +2,11 @@ package io.flowcut.workflows.request;
 
 import static io.flowcut.workflows.request.RequestWorkflows.REQUESTS;
 
-import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.api.AssembleResult;
+import io.flowcut.workflows.assembly.Assembly;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
-import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.Assembled;
 import io.temporal.failure.ActivityFailure;
@@ -17,15 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Understands the request, and puts the dataset together. */
-public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDataset {
-    private final AssemblyWorkflowImpl assembly = new AssemblyWorkflowImpl();
+public final class AssembleDatasetImpl extends Assembly implements RequestWorkflows.AssembleDataset {
 
     @Override
     public AssembleResult assembleDataset(Object request) {
         return RequestWorkflows.run(() -> {
             long started = Workflow.currentTimeMillis();
             AssemblyRequest opened = REQUESTS.to("Check the request").openAssembly(request);
-            AssemblyResult made = assemble(request, opened);
+            AssemblyResult made = assembleOrBeginAgain(request, opened);
             List<String> warnings = new ArrayList<>(made.warnings());
             if (Workflow.getVersion("tracked", Workflow.DEFAULT_VERSION, 1) == 1) {
                 try {
@@ -49,19 +47,14 @@ public final class AssembleDatasetImpl implements RequestWorkflows.AssembleDatas
         });
     }
 
-    private AssemblyResult assemble(Object request, AssemblyRequest opened) {
+    private AssemblyResult assembleOrBeginAgain(Object request, AssemblyRequest opened) {
         try {
-            return assembly.assembleDataset(opened);
+            return assemble(opened);
         } catch (ActivityFailure e) {
             if (Restarts.mend(e)) {
                 Restarts.beginAgain(e, request);
             }
             throw e;
         }
-    }
-
-    @Override
-    public Progress progress() {
-        return assembly.progress();
     }
 }

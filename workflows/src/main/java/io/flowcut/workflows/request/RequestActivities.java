@@ -10,10 +10,14 @@ import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import java.util.List;
+import java.util.Set;
 
 /** Turns requests as users write them into those that name everything, and brings labels to their place. */
 @ActivityInterface
 public interface RequestActivities {
+    /** The types of the activities that read the requests of the four public workflows. */
+    Set<String> OPENINGS = Set.of("OpenLabels", "OpenAssembly", "OpenTraining", "OpenSelfTraining");
+
     /**
      * A labelling request that was understood.
      *
@@ -40,7 +44,7 @@ public interface RequestActivities {
             this(request, output, job, startedMillis, /* untracked= */ false, List.of());
         }
 
-        /** The same with other videos left to do. */
+        /** These labels with other videos left to do. */
         OpenedLabels with(DatasetRequest rest) {
             return new OpenedLabels(rest, output, job, startedMillis, untracked, aliases);
         }

@@ -11,6 +11,8 @@ import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.released.AssemblyWorkflow;
+import io.flowcut.workflows.released.AssemblyWorkflowImpl;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.testing.TestWorkflowEnvironment;

@@ -10,6 +10,7 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.StepStats;

@@ -1,7 +1,6 @@
 package io.flowcut.workflows.testing;
 
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.assembly.AssemblyWorkflowImpl;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
@@ -9,14 +8,15 @@ import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
-import io.flowcut.workflows.dataset.DatasetWorkflowImpl;
+import io.flowcut.workflows.released.AssemblyWorkflowImpl;
+import io.flowcut.workflows.released.DatasetWorkflow;
+import io.flowcut.workflows.released.DatasetWorkflowImpl;
+import io.flowcut.workflows.released.TrainingWorkflowImpl;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.tracking.TrackJobImpl;
-import io.flowcut.workflows.training.TrainingWorkflowImpl;
 import io.flowcut.workflows.upgrade.NewerWorker;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.flowcut.workflows.video.VideoWorkflowImpl;

@@ -14,6 +14,8 @@ import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.released.TrainingWorkflow;
+import io.flowcut.workflows.released.TrainingWorkflowImpl;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;

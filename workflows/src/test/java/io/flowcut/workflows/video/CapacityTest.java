@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
+import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.activity.Activity;

@@ -9,7 +9,7 @@ import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.dataset.DatasetWorkflow;
+import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;

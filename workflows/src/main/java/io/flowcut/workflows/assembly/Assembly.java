@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Selects the segments of each label output, a few outputs at a time, and writes them as one dataset. */
-public final class AssemblyWorkflowImpl extends StagedWorkflow implements AssemblyWorkflow {
+public abstract class Assembly extends StagedWorkflow {
     /** Label outputs that are read at a time. */
     static final int PARALLEL_OUTPUTS = 4;
 
@@ -24,8 +24,7 @@ public final class AssemblyWorkflowImpl extends StagedWorkflow implements Assemb
     private int selected;
     private int total;
 
-    @Override
-    public AssemblyResult assembleDataset(AssemblyRequest request) {
+    protected final AssemblyResult assemble(AssemblyRequest request) {
         title = "Assembling the training dataset " + Markdown.code(request.name());
         begin(Optional.of(request.name()), false);
         ActivityStubs<AssemblyActivities> activities =
@@ -68,7 +67,7 @@ public final class AssemblyWorkflowImpl extends StagedWorkflow implements Assemb
         return new Details(title, selected, total, "step", List.of());
     }
 
-    @Override
+    /** Answers the query of that name. */
     public Progress progress() {
         return progress(selected, total, selected, 0, 0);
     }

@@ -1,5 +1,8 @@
-package io.flowcut.workflows.training;
+package io.flowcut.workflows.released;
 
+import io.flowcut.workflows.training.TrainingControls;
+import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.training.TrainingResult;
 import io.temporal.workflow.WorkflowInterface;
 import io.temporal.workflow.WorkflowMethod;
 

@@ -1,7 +1,10 @@
-package io.flowcut.workflows.dataset;
+package io.flowcut.workflows.released;
 
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.Restarts;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.dataset.Labelling;
 
 /** Finishes the jobs that the commands of 0.5.0 and earlier have started. Today they start {@code LabelVideos}. */
 public final class DatasetWorkflowImpl extends Labelling implements DatasetWorkflow {

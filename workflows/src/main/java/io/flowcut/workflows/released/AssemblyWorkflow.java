@@ -1,6 +1,8 @@
-package io.flowcut.workflows.assembly;
+package io.flowcut.workflows.released;
 
 import io.flowcut.workflows.Progress;
+import io.flowcut.workflows.assembly.AssemblyRequest;
+import io.flowcut.workflows.assembly.AssemblyResult;
 import io.temporal.workflow.QueryMethod;
 import io.temporal.workflow.WorkflowInterface;
 import io.temporal.workflow.WorkflowMethod;

@@ -1,5 +1,8 @@
-package io.flowcut.workflows.dataset;
+package io.flowcut.workflows.released;
 
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.dataset.LabellingControls;
 import io.temporal.workflow.WorkflowInterface;
 import io.temporal.workflow.WorkflowMethod;
 
