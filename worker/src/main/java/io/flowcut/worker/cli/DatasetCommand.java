@@ -3,10 +3,10 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.LabelRun;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.run.AssemblyJob;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.PendingCorrections;
-import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -86,7 +86,7 @@ final class DatasetCommand extends BaseCommand {
             }
             Location folder = Location.of(JobOutput.of(out).uri());
             String dataset = name == null ? new JobOutput(folder).name() : name;
-            Job<AssemblyResult> job = Submissions.assembly(labels, dataset);
+            Job<AssemblyResult> job = new AssemblyJob(labels, dataset);
             AssemblyResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
             new DatasetReporter(terminal(), output).report(folder, result);
         }

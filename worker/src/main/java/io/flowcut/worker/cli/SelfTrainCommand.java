@@ -7,8 +7,8 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.JobOutput;
+import io.flowcut.worker.run.SelfTrainingJob;
 import io.flowcut.worker.run.Submission;
-import io.flowcut.worker.run.Submissions;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ final class SelfTrainCommand extends BaseCommand {
     public Integer call() {
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
         RegisteredModels.checkName("--register", model);
-        var job = Submissions.selfTraining(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
+        var job = new SelfTrainingJob(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
         Function<StorageConfig, StorageOptions> store =
                 storage -> detach ? storage.shared() : Output.store(storage, out);

@@ -9,7 +9,7 @@ import io.flowcut.worker.output.Output;
 import io.flowcut.worker.run.Job;
 import io.flowcut.worker.run.JobOutput;
 import io.flowcut.worker.run.Submission;
-import io.flowcut.worker.run.Submissions;
+import io.flowcut.worker.run.TrainingJob;
 import io.flowcut.workflows.training.TrainingResult;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +102,7 @@ final class TrainCommand extends BaseCommand {
         String folderName = folder.name().isEmpty() ? "training" : folder.name();
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
         RegisteredModels.checkName("--register", model);
-        Job<TrainingResult> job = Submissions.training(
+        Job<TrainingResult> job = new TrainingJob(
                 data,
                 name == null ? folderName : name,
                 model,

@@ -1,5 +1,7 @@
 package io.flowcut.worker.output;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
@@ -20,6 +22,7 @@ import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.video.input.KnownVideos;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -50,6 +53,10 @@ import org.slf4j.LoggerFactory;
 public final class Publication {
     private static final Logger LOG = LoggerFactory.getLogger(Publication.class);
 
+    /** The staging folders of the last jobs that this process has begun to publish. */
+    private static final Cache<String, Boolean> PUBLISHING =
+            Caffeine.newBuilder().maximumSize(100).build();
+
     private final OutputWriter writer;
     private final Output output;
     private final FileSystem files;
@@ -74,10 +81,17 @@ public final class Publication {
      *
      * @return run.json with its first video alone
      */
-    public static RunSummary ofJob(Output output, StagedLabels labels, StepProgress progress) {
+    public static RunSummary ofJob(StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
+        PUBLISHING.put(labels.opened().request().output(), true);
+        Output output = new Output(config, labels.opened().output(), storage);
         try (OutputWriter writer = output.writeAsOwner(progress)) {
             return new Publication(writer, labels).publishStaged();
         }
+    }
+
+    /** Whether this process has begun to publish the labels of a job. */
+    public static boolean hasBegun(OpenedLabels labels) {
+        return PUBLISHING.getIfPresent(labels.request().output()) != null;
     }
 
     private Staging staging() {

@@ -5,34 +5,31 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.config.ModelPaths;
-import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.AssemblyRun;
 import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.run.AssemblyOpener;
 import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.LabelJob;
 import io.flowcut.worker.run.Opening;
+import io.flowcut.worker.run.Places;
 import io.flowcut.worker.run.Preparation;
 import io.flowcut.worker.run.RequestedLabels;
+import io.flowcut.worker.run.TrainingOpener;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
-import io.flowcut.workflows.config.AssemblyConfig;
-import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities;
@@ -83,7 +80,10 @@ final class RequestActivitiesImpl implements RequestActivities {
     public OpenedLabels openLabels(Object request) {
         return asJob(progress -> {
             LabelRequest asked = RequestReader.read(request, LabelRequest.class);
-            return new Opening<>(place(asked.output()).place(), () -> open(asked, "", progress), asked.append());
+            return new Opening<>(
+                    Places.requireShared(asked.output()),
+                    () -> opener(asked, progress).open(registry()),
+                    asked.append());
         });
     }
 
@@ -102,10 +102,8 @@ final class RequestActivitiesImpl implements RequestActivities {
         if (!Location.of(opened.request().output()).name().equals(StagingFolder.OF_A_STAGE)) {
             ActivityBoundary.call(progress -> {
                 try {
-                    LabelRequest asked = RequestReader.read(request, LabelRequest.class);
-                    PipelineConfig config =
-                            asked.append() ? withModel(settings(asked)).appending() : settings(asked);
-                    preparation(progress).restore(asked.inputs(), config, opened.output());
+                    opener(RequestReader.read(request, LabelRequest.class), progress)
+                            .restore(opened, registry());
                 } catch (FlowCutException e) {
                     // Since gc keeps them, they are most likely still there.
                     log.info("the inputs cannot be listed again: {}", e.getMessage());
@@ -115,70 +113,20 @@ final class RequestActivitiesImpl implements RequestActivities {
         }
     }
 
-    /** @param run as in {@link RequestedLabels} */
-    OpenedLabels open(LabelRequest asked, String run, StepProgress progress) {
-        PipelineConfig config = settings(asked);
-        PipelineConfig resolved = withModel(config);
-        return new RequestedLabels(asked, run, preparation(progress)).open(config, resolved);
+    private RequestedLabels opener(LabelRequest asked, StepProgress progress) {
+        return new RequestedLabels(asked, "", preparation(progress));
+    }
+
+    RegisteredModels registry() {
+        return new RegisteredModels(environment);
     }
 
     Preparation preparation(StepProgress progress) {
         return new Preparation(storage, worker, knowsAttributes(), progress, log::info);
     }
 
-    /** Checks that every worker finds the places that a request names. */
-    static PipelineConfig settings(LabelRequest asked) {
-        PipelineConfig config =
-                ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT).pipeline();
-        asked.inputs().forEach(RequestActivitiesImpl::place);
-        config.footage().masks().forEach(RequestActivitiesImpl::place);
-        config.classes().file().ifPresent(RequestActivitiesImpl::place);
-        if (!config.classes().examples().isEmpty()) {
-            place(config.classes().examples());
-        }
-        if (config.prompts().given()) {
-            place(config.prompts().path());
-        }
-        place(asked.output());
-        return config;
-    }
-
-    /** The same settings with a copy of its version in place of a model of MLflow's registry, and with motion where the detector lacks a class. */
-    private PipelineConfig withModel(PipelineConfig given) {
-        RegisteredModels registry = new RegisteredModels(environment);
-        FlowCutConfig fetched = registry.forLabelling(worker.with(given), model -> registry.fetch(model, storage));
-        return UnknownClasses.cover(ModelPaths.resolve(fetched), log::info).pipeline();
-    }
-
-    /**
-     * The same for the model that a training starts from, whose input size the training keeps.
-     *
-     * @param settings those of the request
-     */
-    TrainingConfig withModel(TrainingConfig given, Map<String, Object> settings, String output) {
-        JobOutput.of(output).checkStart(given.network());
-        RegisteredModels registry = new RegisteredModels(environment);
-        FlowCutConfig fetched = registry.forTraining(
-                Settings.with(FlowCutConfig.DEFAULT, Map.of("training", given)),
-                model -> registry.fetch(model, storage));
-        return EarlierModel.inheritSize(fetched.training(), ConfigLoader.keysOfRequest(settings), storage.files());
-    }
-
-    TrainingRequest withChampion(TrainingRequest training) {
-        return new RegisteredModels(environment).withChampion(training, storage);
-    }
-
     private static boolean knowsAttributes() {
         return new ServiceSetup(Activity.getExecutionContext().getWorkflowClient()).searchAttributesRegistered();
-    }
-
-    /** What a path or URI names; a relative path would be another one for each worker. */
-    static JobOutput place(String given) {
-        Location place = Location.of(given);
-        if (place.path().filter(path -> !path.isAbsolute()).isPresent()) {
-            throw FlowCutException.badInput(given, "a relative path; workers need an absolute one, or s3://bucket/key");
-        }
-        return new JobOutput(place);
     }
 
     @Override
@@ -186,19 +134,18 @@ final class RequestActivitiesImpl implements RequestActivities {
         return ActivityBoundary.call(progress -> {
             // The earlier labels are replaced file by file.
             progress.ignoreCancellation();
-            LabelJob.Labelled published = RequestedLabels.publish(staged, storage, worker, progress);
-            RunSummary summary = published.summary();
+            RunSummary summary = Publication.ofJob(staged, storage, worker, progress);
+            Location folder = new Output(worker, staged.opened().output(), storage).root();
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
             if (!staged.opened().untracked()) {
-                job().run(JobKind.LABELLING, published.folder())
-                        .finished(new LabellingRun(summary, published.folder()))
+                job().run(JobKind.LABELLING, folder)
+                        .finished(new LabellingRun(summary, folder))
                         .ifPresent(warnings::add);
             }
-            job().finish(published.folder());
-            String annotations = new PackedFolder(storage.files(), published.folder())
-                    .labelFile()
-                    .uri();
-            String run = published.folder().resolve(OutputNames.SUMMARY).uri();
+            job().finish(folder);
+            String annotations =
+                    new PackedFolder(storage.files(), folder).labelFile().uri();
+            String run = folder.resolve(OutputNames.SUMMARY).uri();
             return new LabelResult(
                     summary.state(), summary.counts(), staged.result().failures(), warnings, annotations, run);
         });
@@ -206,30 +153,12 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public void discardLabels(OpenedLabels opened) {
-        ActivityBoundary.call(progress -> cleared(opened));
-    }
-
-    /** Removes what was staged of these labels. */
-    OpenedLabels cleared(OpenedLabels opened) {
-        new Output(worker, opened.output(), storage)
-                .discard(Location.of(opened.request().output()));
-        return opened;
+        ActivityBoundary.call(progress -> RequestedLabels.cleared(opened, worker, storage));
     }
 
     @Override
     public AssemblyRequest openAssembly(Object request) {
-        return asJob(progress -> {
-            AssembleRequest asked = RequestReader.read(request, AssembleRequest.class);
-            JobOutput output = place(asked.output());
-            List<String> labels = asked.labels().stream()
-                    .map(folder -> place(folder).place().uri())
-                    .toList();
-            FlowCutConfig config = ConfigLoader.ofRequest(asked.settings(), AssemblyConfig.DEFAULT);
-            return new Opening<>(
-                    output.place(),
-                    () -> new AssemblyRequest(
-                            asked.name().orElseGet(output::name), labels, config.assembly(), output.uri()));
-        });
+        return asJob(progress -> new AssemblyOpener(RequestReader.read(request, AssembleRequest.class)).read());
     }
 
     @Override
@@ -245,25 +174,14 @@ final class RequestActivitiesImpl implements RequestActivities {
         return asJob(progress -> {
             TrainRequest asked = RequestReader.read(request, TrainRequest.class);
             RegisteredModels.checkName("registerAs", asked.registerAs());
-            JobOutput output = place(asked.output());
+            JobOutput output = new JobOutput(Places.requireShared(asked.output()));
             new RunTracking(environment).artifactTrouble().ifPresent(log::warn);
             String name = asked.name().orElseGet(output::name);
-            String dataset = place(asked.dataset()).uri();
-            TrainingConfig config = withModel(
-                    ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
-                            .training(),
-                    asked.settings(),
-                    output.uri());
-            return new Opening<>(
-                    output.place(),
-                    () -> withChampion(new TrainingRequest(
-                            name,
-                            dataset,
-                            output.uri(),
-                            config,
-                            asked.registerAs(),
-                            knowsAttributes(),
-                            Optional.empty())));
+            String dataset = new JobOutput(Places.requireShared(asked.dataset())).uri();
+            TrainingConfig config = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
+                    .training();
+            return new TrainingOpener(name, dataset, output, asked.registerAs(), knowsAttributes())
+                    .read(config, ConfigLoader.keysOfRequest(asked.settings()), registry(), storage);
         });
     }
 }

@@ -9,6 +9,7 @@ import io.flowcut.activities.models.runtime.DeviceWatch;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.service.FlowCutWorker;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
@@ -133,7 +134,7 @@ public record JobLauncher(Supplier<TemporalService> services, RunTracking tracki
                 // A job that ends with this process finishes replacing the earlier labels.
                 boolean publishing = !service.durable()
                         && submission.opened() instanceof OpenedLabels labels
-                        && RequestedLabels.isPublishing(labels);
+                        && Publication.hasBegun(labels);
                 return stop.exitCode().isPresent() && !publishing;
             });
         } catch (OutputTaken e) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param order which job's steps go first, where the user has said so; its videos and their steps inherit it
  */
-record JobSubmitter(JobSession job, Submission<?> submission, Optional<Priority> order) {
+record JobSubmitter(JobSession session, Submission<?> submission, Optional<Priority> order) {
     private static final Logger LOG = LoggerFactory.getLogger(JobSubmitter.class);
 
     /** How long a job that is started anew may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
@@ -38,21 +38,21 @@ record JobSubmitter(JobSession job, Submission<?> submission, Optional<Priority>
 
     /** @throws FlowCutException of type Config when another job owns the output, or this one is at work on inputs that have changed, and is not to run again */
     Submission.State submit(Submission.Existing existing) {
-        Map<String, String> inputs = InputState.of(submission.opened(), job.storage());
-        job.start().claim(submission.id(), submission.kind());
+        Map<String, String> inputs = InputState.of(submission.opened(), session.storage());
+        session.start().claim(submission.id(), submission.kind());
         Optional<WorkflowExecutionDescription> earlier =
-                job.service().durable() ? new Executions(client()).find(submission.id()) : Optional.empty();
+                session.service().durable() ? new Executions(client()).find(submission.id()) : Optional.empty();
         if (earlier.isPresent()) {
             WorkflowExecutionDescription run = earlier.get();
             boolean again = existing == Submission.Existing.RUN_AGAIN;
             if (run.getCloseTime() == null) {
                 Optional<String> change = change(run, inputs, again);
                 if (change.isEmpty()) {
-                    job.start().handOver(Executions.firstRun(run), Optional.empty());
+                    session.start().handOver(Executions.firstRun(run), Optional.empty());
                     return Submission.State.RUNNING;
                 }
                 cancelAndWait(change.get());
-                job.start().replace(Executions.firstRun(run));
+                session.start().replace(Executions.firstRun(run));
             } else if (run.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_COMPLETED
                     && !again
                     && !submission.overwritten()
@@ -61,17 +61,17 @@ record JobSubmitter(JobSession job, Submission<?> submission, Optional<Priority>
             }
         }
         Optional<JobContext> context =
-                job.service().durable() ? Optional.of(job.start().context()) : Optional.empty();
-        job.start().begin(submission.opened(), inputs);
+                session.service().durable() ? Optional.of(session.start().context()) : Optional.empty();
+        session.start().begin(submission.opened(), inputs);
         String firstRun = start(inputs, context);
-        if (job.service().durable()) {
-            job.start().handOver(firstRun, context);
+        if (session.service().durable()) {
+            session.start().handOver(firstRun, context);
         }
         return Submission.State.STARTED;
     }
 
     private WorkflowClient client() {
-        return job.service().client();
+        return session.service().client();
     }
 
     /** Why a running job has to start anew, if it has to. */
@@ -91,7 +91,7 @@ record JobSubmitter(JobSession job, Submission<?> submission, Optional<Priority>
             return Optional.empty();
         }
         if (!again) {
-            job.notes()
+            session.notes()
                     .accept("job " + submission.id() + " keeps its priority " + present.getPriorityKey()
                             + " and its fairness key while it runs" + remedy);
             return Optional.empty();
@@ -148,7 +148,7 @@ record JobSubmitter(JobSession job, Submission<?> submission, Optional<Priority>
             return new Executions(client()).start(submission.kind().workflow, options, context, submission.arguments());
         } catch (WorkflowException | StatusRuntimeException e) {
             FlowCutException refusal = Executions.refused("the job cannot be started", e);
-            job.start().abandon(JobEnd.failed(refusal));
+            session.start().abandon(JobEnd.failed(refusal));
             throw refusal;
         }
     }

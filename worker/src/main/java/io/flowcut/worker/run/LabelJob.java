@@ -67,14 +67,14 @@ public record LabelJob(
     public record Labelled(RunSummary summary, String report, Location folder, Optional<String> page) {}
 
     @Override
-    public Submission<Labelled> submission(JobSession job) {
-        PipelineConfig resolved = job.checkedPipeline();
+    public Submission<Labelled> submission(JobSession session) {
+        PipelineConfig resolved = session.checkedPipeline();
         PipelineConfig asRequested = ConfigLoader.ofRequest(
-                        settings(job, given.orElse(resolved)), PipelineConfig.DEFAULT)
+                        settings(session, given.orElse(resolved)), PipelineConfig.DEFAULT)
                 .pipeline();
-        OpenedLabels opened = labels(job)
-                .openForCommand(asRequested, resolved, id -> job.start().claim(id, JobKind.LABELLING));
-        return submission(job, opened, result -> result.labelled(Optional.empty()));
+        OpenedLabels opened = labels(session)
+                .openForCommand(asRequested, resolved, id -> session.start().claim(id, JobKind.LABELLING));
+        return submission(session, opened, result -> result.labelled(Optional.empty()));
     }
 
     @Override
@@ -83,42 +83,48 @@ public record LabelJob(
     }
 
     /** The labels that this job asks for. Their inputs are as the user typed them, since messages name them. */
-    RequestedLabels labels(JobSession job) {
-        return new RequestedLabels(request(job, inputs), "", job.preparation());
+    RequestedLabels labels(JobSession session) {
+        return new RequestedLabels(request(session, inputs), "", session.preparation());
     }
 
-    <T> Submission<T> submission(JobSession job, OpenedLabels found, Function<JobResult, T> result) {
+    <T> Submission<T> submission(JobSession session, OpenedLabels found, Function<JobResult, T> result) {
         DatasetRequest request = found.request();
         String id = WorkflowIds.dataset(request.to(name, found.output()));
         List<String> aliases = Stream.concat(Stream.of(found.job()), found.aliases().stream())
                 .filter(alias -> !alias.equals(id))
                 .toList();
         OpenedLabels opened =
-                new OpenedLabels(request, found.output(), id, job.started().toEpochMilli(), !tracked, aliases);
-        boolean overwritten = job.service().durable()
-                && (((replace || append) && !job.output().isOf(job.storage().files(), id))
-                        || job.output().hasLostVideos(job.storage().files()));
+                new OpenedLabels(request, found.output(), id, session.started().toEpochMilli(), !tracked, aliases);
+        boolean overwritten = session.service().durable()
+                && (((replace || append)
+                                && !session.output().isOf(session.storage().files(), id))
+                        || session.output().hasLostVideos(session.storage().files()));
 
         // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
         // for them.
         List<String> places = inputs.size() > MOST_NAMED
                 ? List.of(request.manifest().uri())
-                : inputs.stream().map(Submissions::absolute).toList();
-        WorkflowOptions shown = Submissions.shown(
+                : inputs.stream().map(Places::absolute).toList();
+        WorkflowOptions shown = Submission.shown(
                 id,
                 "Label " + Markdown.count(request.videos(), "video") + " as",
                 name,
                 "Method: " + Markdown.longCode(Provenance.of(request.config()).toString()),
                 Map.of("dataset", name, "videos", request.videos()));
-        return new Submission<>(JobKind.LABELLING, request(job, places), opened, shown, overwritten, result);
+        return new Submission<>(JobKind.LABELLING, request(session, places), opened, shown, overwritten, result);
     }
 
-    private LabelRequest request(JobSession job, List<String> places) {
+    private LabelRequest request(JobSession session, List<String> places) {
         return new LabelRequest(
-                places, job.output().uri(), settings(job, job.config().pipeline()), Optional.of(name), replace, append);
+                places,
+                session.output().uri(),
+                settings(session, session.config().pipeline()),
+                Optional.of(name),
+                replace,
+                append);
     }
 
-    private static Map<String, Object> settings(JobSession job, PipelineConfig pipeline) {
-        return Submissions.forAllWorkers(ConfigLoader.asRequest(pipeline), job.config());
+    private static Map<String, Object> settings(JobSession session, PipelineConfig pipeline) {
+        return Places.forAllWorkers(ConfigLoader.asRequest(pipeline), session.config());
     }
 }

@@ -133,7 +133,7 @@ public final class LearningInputs {
         CorrectionFolder.teach(files, corrections, given);
         Optional<String> name = asked.name().map(all -> all + "-given");
         LabelRequest request = new LabelRequest(asked.inputs(), given.uri(), Map.of(), name, /* replace= */ true);
-        RequestedLabels first = new RequestedLabels(request, labels.run(), labels.preparation());
+        RequestedLabels first = new RequestedLabels(request, labels.staging(), labels.preparation());
         return new Opened(first.openFound(taught, config), labels.openFound(videos.own(), unused, config));
     }
 

@@ -31,9 +31,10 @@ public record LearningJob(List<String> inputs, String name, String out, boolean 
     }
 
     @Override
-    public Submission<Learned> submission(JobSession job) {
-        job.checkedPipeline();
+    public Submission<Learned> submission(JobSession session) {
+        session.checkedPipeline();
 
-        return Submissions.selfTraining(job.config(), inputs, out, name, Optional.empty(), replace, JobResult::learned);
+        return SelfTrainingJob.submission(
+                session.config(), inputs, out, name, Optional.empty(), replace, JobResult::learned);
     }
 }

@@ -147,7 +147,7 @@ public record Preparation(
     /** Empty without prompts. */
     static String promptsPath(PipelineConfig config) {
         String path = config.prompts().path();
-        return path.isEmpty() ? "" : Submissions.absolute(path);
+        return path.isEmpty() ? "" : Places.absolute(path);
     }
 
     /** @param prompts the path of the prompts of single videos, by their ids, in place of {@code prompts.path}; an empty one gives a video none */

@@ -45,11 +45,11 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
     public record Previewed(LabelJob.Labelled sample, int videos, long frames, boolean exact, double seconds) {}
 
     @Override
-    public Submission<Previewed> submission(JobSession job) {
-        PipelineConfig config = job.checkedPipeline();
-        Preparation preparation = job.preparation();
-        FileSystem files = job.storage().files();
-        Location output = job.output().place();
+    public Submission<Previewed> submission(JobSession session) {
+        PipelineConfig config = session.checkedPipeline();
+        Preparation preparation = session.preparation();
+        FileSystem files = session.storage().files();
+        Location output = session.output().place();
         Preparation.Inputs inputs = preparation.resolve(whole.inputs(), config, new KnownVideos());
         Preparation.Prepared found = preparation.withPrompts(inputs, config);
         found.keepSummaries(files, output);
@@ -60,7 +60,7 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
         long inCounted = 0;
         for (VideoSource video : counted) {
             try {
-                VideoProber.Length length = new VideoProber(job.storage()).length(video);
+                VideoProber.Length length = new VideoProber(session.storage()).length(video);
                 lengths.put(video, length);
                 inCounted += length.labelled().count();
             } catch (FlowCutException e) {
@@ -72,7 +72,7 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
         }
         long frames = Math.round((double) inCounted * all.size() / counted.size());
         List<VideoSource> chosen = new ArrayList<>();
-        PromptSheet sheet = new PromptSheet(job.storage());
+        PromptSheet sheet = new PromptSheet(session.storage());
         for (VideoSource video : spread(List.copyOf(lengths.keySet()), SAMPLED)) {
             chosen.add(sample(video, Objects.requireNonNull(lengths.get(video)), sheet));
         }
@@ -83,14 +83,14 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
             files.delete(drawn);
         } else {
             files.write(drawn, out -> out.write(sheet.png()));
-            job.notes().accept("the prompts on their frames: " + drawn);
+            session.notes().accept("the prompts on their frames: " + drawn);
         }
         Instant submitted = Instant.now();
-        OpenedLabels opened = whole.labels(job).openFound(chosen, inputs.unused(), config);
-        return whole.untracked().submission(job, opened, result -> {
+        OpenedLabels opened = whole.labels(session).openFound(chosen, inputs.unused(), config);
+        return whole.untracked().submission(session, opened, result -> {
             LabelJob.Labelled sample = result.labelled(Optional.empty());
             double seconds = sample.summary().seconds()
-                    - Duration.between(job.started(), submitted).toMillis() / 1e3;
+                    - Duration.between(session.started(), submitted).toMillis() / 1e3;
             double estimate = seconds * frames / sample.summary().counts().frames();
             return new Previewed(sample, all.size(), frames, all.size() <= COUNTED, estimate);
         });

@@ -1,8 +1,5 @@
 package io.flowcut.worker.run;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -10,17 +7,18 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.activities.video.input.UnusedInputs;
+import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelPaths;
+import io.flowcut.worker.config.UnknownClasses;
+import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.output.KeptArena;
 import io.flowcut.worker.output.Output;
-import io.flowcut.worker.output.Publication;
-import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
-import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,15 +27,49 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Opens, publishes and discards the labels of a {@link LabelRequest}, whether a command or an application has asked for them. They grow in a staging folder, so
+ * Opens the request of a labelling, for a command, an application and a self-training alike. Its labels grow in a staging folder, so
  * that a run every night leaves the labels of the night before as they were until its own are finished.
  *
- * @param run names the staging folder of a stage; empty for a job of its own
+ * @param staging names the staging folder of a stage; empty for a job of its own
  */
-public record RequestedLabels(LabelRequest asked, String run, Preparation preparation) {
-    /** The staging folders of the last jobs that this process has begun to publish. */
-    private static final Cache<String, Boolean> PUBLISHING =
-            Caffeine.newBuilder().maximumSize(100).build();
+public record RequestedLabels(LabelRequest asked, String staging, Preparation preparation) {
+
+    /** Opens the request on a worker, with a copy of its version in place of a model of MLflow's registry. */
+    public OpenedLabels open(RegisteredModels registry) {
+        PipelineConfig given = settings();
+        return open(given, withModel(given, registry));
+    }
+
+    /** Writes to the store again what opening the request wrote there. */
+    public void restore(OpenedLabels opened, RegisteredModels registry) {
+        PipelineConfig config = asked.append() ? withModel(settings(), registry).appending() : settings();
+        preparation.restore(asked.inputs(), config, opened.output());
+    }
+
+    /** The settings of the request, once it is known that every worker finds the places which it names. */
+    PipelineConfig settings() {
+        PipelineConfig config =
+                ConfigLoader.ofRequest(asked.settings(), PipelineConfig.DEFAULT).pipeline();
+        asked.inputs().forEach(Places::requireShared);
+        config.footage().masks().forEach(Places::requireShared);
+        config.classes().file().ifPresent(Places::requireShared);
+        if (!config.classes().examples().isEmpty()) {
+            Places.requireShared(config.classes().examples());
+        }
+        if (config.prompts().given()) {
+            Places.requireShared(config.prompts().path());
+        }
+        Places.requireShared(asked.output());
+        return config;
+    }
+
+    /** The settings with a copy of its version in place of a model of the registry, and with motion where the detector lacks a class. */
+    private PipelineConfig withModel(PipelineConfig given, RegisteredModels registry) {
+        FlowCutConfig fetched = registry.forLabelling(
+                preparation.worker().with(given), model -> registry.fetch(model, preparation.storage()));
+        return UnknownClasses.cover(ModelPaths.resolve(fetched), preparation.notes())
+                .pipeline();
+    }
 
     /**
      * Finds the videos of an application's request, and looks whether the output folder is free. Its inputs may hold other videos every night.
@@ -50,7 +82,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
     }
 
     /**
-     * The same for a command. Its job is named by the videos that were found, so other videos in the same inputs are another job.
+     * Finds the videos of a command. Its job is named by the videos that were found, so other videos in the same inputs are another job.
      *
      * @param claim is given the id of that job before anything is written to the output folder
      */
@@ -104,7 +136,7 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
                 pipeline);
     }
 
-    /** A list of its own. */
+    /** The videos of a request, in a list that the caller may change. */
     public List<VideoSource> videosOf(DatasetRequest request) {
         List<VideoSource> videos = new ArrayList<>();
         Preparation.forEachVideo(preparation.storage(), request, videos::add);
@@ -141,8 +173,8 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
 
     private Location stagingFolder(DatasetRequest request) {
         Location place = output().place();
-        if (!run.isEmpty()) {
-            return place.resolve(OutputNames.STAGING).resolve(run);
+        if (!staging.isEmpty()) {
+            return place.resolve(OutputNames.STAGING).resolve(staging);
         }
         boolean masksInPlace = place.path().isEmpty()
                 && !request.config().dataset().packed()
@@ -162,18 +194,10 @@ public record RequestedLabels(LabelRequest asked, String run, Preparation prepar
         return JobOutput.of(asked.output());
     }
 
-    /** Commits finished labels with their run.json and their report; after a failure at any point it can be called again. */
-    public static LabelJob.Labelled publish(
-            StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
-        PUBLISHING.put(labels.opened().request().output(), true);
-        Output output = new Output(config, labels.opened().output(), storage);
-        RunSummary summary = Publication.ofJob(output, labels, progress);
-        return new LabelJob.Labelled(
-                summary, output.root().resolve(OutputNames.REPORT).toString(), output.root(), Optional.empty());
-    }
-
-    /** Whether this process has begun to publish some labels. */
-    static boolean isPublishing(OpenedLabels labels) {
-        return PUBLISHING.getIfPresent(labels.request().output()) != null;
+    /** Removes what was staged of some labels, and returns them. */
+    public static OpenedLabels cleared(OpenedLabels opened, FlowCutConfig worker, Storage storage) {
+        new Output(worker, opened.output(), storage)
+                .discard(Location.of(opened.request().output()));
+        return opened;
     }
 }

@@ -1,7 +1,9 @@
 package io.flowcut.worker.run;
 
 import io.flowcut.worker.output.JobKind;
+import io.flowcut.workflows.Markdown;
 import io.temporal.client.WorkflowOptions;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -46,5 +48,20 @@ public record Submission<T>(
     /** The id of the job, which equal requests share. */
     public String id() {
         return options.getWorkflowId();
+    }
+
+    /** The options of a job with what Temporal's UI and lists of workflows show of it. */
+    static WorkflowOptions shown(String id, String action, String name, String details, Map<String, Object> memo) {
+        return WorkflowOptions.newBuilder()
+                .setWorkflowId(id)
+                .setStaticSummary(action + " " + Markdown.code(name))
+                .setStaticDetails(details)
+                .setMemo(memo)
+                .build();
+    }
+
+    /** The details that name the output folder. */
+    static String outputDetails(String uri) {
+        return "Output: " + Markdown.longCode(uri);
     }
 }

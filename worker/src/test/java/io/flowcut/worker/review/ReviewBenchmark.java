@@ -22,7 +22,7 @@ import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.output.Output;
-import io.flowcut.worker.run.RequestedLabels;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
@@ -120,7 +120,7 @@ class ReviewBenchmark {
                     .result();
             DatasetRequest request = new DatasetRequest(
                     "review", found, outcomes.size(), config.pipeline(), staging, false, Optional.empty(), false);
-            RequestedLabels.publish(
+            Publication.ofJob(
                     new StagedLabels(
                             new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result),
                     storage,

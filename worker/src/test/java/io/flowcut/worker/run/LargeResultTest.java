@@ -25,6 +25,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
@@ -128,7 +129,7 @@ class LargeResultTest {
             DatasetResult result = measure("assembly", () -> assemble(storage, request, outcomes));
             StagedLabels labels = new StagedLabels(
                     new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result);
-            measure("publishing and the report", () -> RequestedLabels.publish(labels, storage, config, done -> {}));
+            measure("publishing and the report", () -> Publication.ofJob(labels, storage, config, done -> {}));
             assertThat(result.masks()).isEqualTo(2L * VIDEOS);
             assertThat(measure("reading run.json", () -> LabelRun.find(storage.files(), Location.of(out))))
                     .hasValueSatisfying(read -> assertThat(read.videos()).hasSize(VIDEOS));

@@ -16,6 +16,7 @@ import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
@@ -81,7 +82,7 @@ class OtherTracksTest {
             DatasetResult result = dataset.assemble(new AssembleRequest("clips", outcomes, config.pipeline(), staging));
             DatasetRequest request = new DatasetRequest(
                     "clips", outcomes, 1, config.pipeline(), staging, false, Optional.empty(), false);
-            RequestedLabels.publish(
+            Publication.ofJob(
                     new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result),
                     storage,
                     config,

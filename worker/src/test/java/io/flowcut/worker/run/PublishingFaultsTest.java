@@ -37,6 +37,7 @@ import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.worker.output.FolderInUse;
 import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
@@ -212,7 +213,7 @@ class PublishingFaultsTest {
         startActivities();
         StagedLabels labels = stagedForAppending(layout);
         Map<String, byte[]> before = files();
-        RequestedLabels.publish(labels, storage, CONFIG, done -> {});
+        Publication.ofJob(labels, storage, CONFIG, done -> {});
         Map<String, String> appended = published(files());
         assertThat(LabelRun.find(direct, out).orElseThrow().videos()).hasSize(3);
 
@@ -221,7 +222,7 @@ class PublishingFaultsTest {
         for (int n = 1; killed; n++) {
             restore(before);
             faults.failCall(n, Faults.Kind.KILLED);
-            Assertions.catchThrowable(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}));
+            Assertions.catchThrowable(() -> Publication.ofJob(labels, storage, CONFIG, done -> {}));
             killed = faults.end();
             new Output(CONFIG, out.toString(), storage).settle(done -> {});
             assertThat(published(files())).as("killed at call %d", n).isIn(published(before), appended);
@@ -254,7 +255,7 @@ class PublishingFaultsTest {
         direct.write(summary, file -> file.write(edited.getBytes(StandardCharsets.UTF_8)));
         Map<String, String> before = published(files());
 
-        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}))
+        assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, done -> {}))
                 .isInstanceOfSatisfying(
                         FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.LOST_ARTIFACT));
 
@@ -395,7 +396,7 @@ class PublishingFaultsTest {
                 Optional.empty(),
                 false);
         OpenedLabels opened = new OpenedLabels(request, output.uri(), "job", System.currentTimeMillis());
-        RequestedLabels.publish(new StagedLabels(opened, result), storage, CONFIG, done -> {});
+        Publication.ofJob(new StagedLabels(opened, result), storage, CONFIG, done -> {});
     }
 
     private Runnable label() {
@@ -406,7 +407,7 @@ class PublishingFaultsTest {
 
     private Runnable labelVideos() {
         StagedLabels labels = stagedOverEarlierLabels();
-        return () -> RequestedLabels.publish(labels, storage, CONFIG, done -> {});
+        return () -> Publication.ofJob(labels, storage, CONFIG, done -> {});
     }
 
     private StagedLabels stagedOverEarlierLabels() {
@@ -508,11 +509,10 @@ class PublishingFaultsTest {
                 throw StepStoppedException.interrupted();
             }
         });
-        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, givenUp))
+        assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, givenUp))
                 .isInstanceOf(StepStoppedException.class);
 
-        RequestedLabels.publish(
-                labels, storage, CONFIG, new WorkProgress("done", 0, work -> reported.add(work.what())));
+        Publication.ofJob(labels, storage, CONFIG, new WorkProgress("done", 0, work -> reported.add(work.what())));
         assertThat(reported).contains("files moved", "images in the report");
         assertThat(files().keySet())
                 .contains(OutputNames.SUMMARY)
@@ -531,9 +531,9 @@ class PublishingFaultsTest {
             }
         });
 
-        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, stopped))
+        assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, stopped))
                 .isInstanceOf(StepStoppedException.class);
-        RequestedLabels.publish(labels, storage, CONFIG, done -> {});
+        Publication.ofJob(labels, storage, CONFIG, done -> {});
 
         LabelRun run = LabelRun.find(direct, out).orElseThrow();
         assertThat(run.videos()).hasSize(2);
@@ -569,7 +569,7 @@ class PublishingFaultsTest {
         DatasetRequest request = new DatasetRequest(
                 "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
-        assertThatThrownBy(() -> RequestedLabels.publish(labels, storage, CONFIG, done -> {}))
+        assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, done -> {}))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");
         assertThat(files()).doesNotContainKey(OutputNames.SUMMARY).containsKey("masks/seed5-00001/00001.png");
     }

@@ -24,6 +24,7 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.OutputWriter;
+import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.output.Revision;
 import io.flowcut.worker.report.RunSummary;
 import io.flowcut.workflows.ArtifactRef;
@@ -126,7 +127,7 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
     }
 
     RunSummary publish(StagedLabels labels) {
-        return RequestedLabels.publish(labels, storage, config, done -> {}).summary();
+        return Publication.ofJob(labels, storage, config, done -> {});
     }
 
     RunSummary append(Path inputs) {
