@@ -38,6 +38,7 @@ import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.RequestedMethod;
+import io.flowcut.workflows.released.ReleasedWorkflows;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -285,22 +286,53 @@ class ArchitectureTest {
                 "assembly",
                 "evaluation",
                 "training");
-        assertThat(classes.getPackage("io.flowcut.activities").getSubpackages())
+        assertInOrder(classes, "io.flowcut.activities", order);
+    }
+
+    /** Workers open and track jobs too, so only the last of these packages may know of commands. */
+    @ArchTest
+    static void thePackagesOfJobsStandInOrder(JavaClasses classes) {
+        assertInOrder(
+                classes,
+                "io.flowcut.worker.jobs",
+                List.of("temporal", "status", "ownership", "tracking", "inputs", "opening", "client"));
+    }
+
+    /** These are all packages below the parent, and none uses a later one. */
+    private static void assertInOrder(JavaClasses classes, String parent, List<String> order) {
+        assertThat(classes.getPackage(parent).getSubpackages())
                 .extracting(JavaPackage::getRelativeName)
                 .containsExactlyInAnyOrderElementsOf(order);
         for (int i = 0; i + 1 < order.size(); i++) {
             noClasses()
                     .that()
-                    .resideInAPackage("io.flowcut.activities." + order.get(i) + "..")
+                    .resideInAPackage(parent + "." + order.get(i) + "..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(order.stream()
                             .skip(i + 1)
-                            .map(later -> "io.flowcut.activities." + later + "..")
+                            .map(later -> parent + "." + later + "..")
                             .toArray(String[]::new))
                     .check(classes);
         }
     }
+
+    @ArchTest
+    static final ArchRule activitiesNeedNothingOfCommands = noClasses()
+            .that()
+            .resideInAPackage("io.flowcut.worker.request")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.flowcut.worker.jobs.client", "io.flowcut.worker.cli");
+
+    /** Their workflows are registered and recognised, and nothing else is built on them. */
+    @ArchTest
+    static final ArchRule releasedWorkflowsAreKnownOnlyByTheirList = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.flowcut.workflows.released")
+            .should()
+            .dependOnClassesThat(
+                    resideInAPackage("io.flowcut.workflows.released").and(not(equivalentTo(ReleasedWorkflows.class))));
 
     /** Training stands on top of labelling: it reads what labelling wrote. */
     @ArchTest

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.LabelJob;
+import io.flowcut.worker.jobs.client.LabelJob;
 import picocli.CommandLine.Option;
 
 /** The option of the commands that can add to a collection. */

@@ -11,9 +11,9 @@ import io.flowcut.worker.config.UnknownClasses;
 import io.flowcut.worker.experiments.Evaluation;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
-import io.flowcut.worker.run.Job;
-import io.flowcut.worker.run.JobLauncher;
-import io.flowcut.worker.run.StopSignal;
+import io.flowcut.worker.jobs.client.Job;
+import io.flowcut.worker.jobs.client.JobLauncher;
+import io.flowcut.worker.service.StopSignal;
 import io.flowcut.worker.service.TemporalService;
 import io.temporal.common.Priority;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ abstract class BaseCommand implements Callable<Integer> {
         return run(job, config, out, services, Optional.empty(), output);
     }
 
-    /** The same with a priority. */
+    /** Runs a job to its end with a priority. */
     final <T> T run(
             Job<T> job,
             FlowCutConfig config,
@@ -108,7 +108,7 @@ abstract class BaseCommand implements Callable<Integer> {
         return withModel(options.load(environment(), settings), store);
     }
 
-    /** The same for a configuration that is loaded already. */
+    /** Replaces a model of MLflow's registry by a copy of its version, in a configuration that is loaded already. */
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
         // This comes first, so that no code is run which the registry has sent.
@@ -118,7 +118,7 @@ abstract class BaseCommand implements Callable<Integer> {
         return UnknownClasses.cover(ModelPaths.resolve(fetched), this::note);
     }
 
-    /** The same for the model that a training starts from. */
+    /** Replaces the model that a training starts from by a copy of its version, if it is one of MLflow's registry. */
     final FlowCutConfig withInitialWeights(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
         return registry.forTraining(given, model -> fetch(registry, model, store.apply(given.storage())));

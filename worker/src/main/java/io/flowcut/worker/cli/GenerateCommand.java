@@ -3,9 +3,9 @@ package io.flowcut.worker.cli;
 import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.demo.DemoClip;
+import io.flowcut.worker.demo.GeneratedOutput;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.GenerateRun;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import java.nio.file.Path;
 import java.util.Map;
@@ -83,7 +83,7 @@ final class GenerateCommand extends BaseCommand {
         Path folder = Path.of(out).toAbsolutePath().normalize();
         String dataset = name == null ? Objects.toString(folder.getFileName(), "clips") : name;
         RunSummary summary =
-                new GenerateRun(this::progress).run(generated, folder, dataset, config.load(environment()));
+                new GeneratedOutput(this::progress).run(generated, folder, dataset, config.load(environment()));
         Counts counts = summary.counts();
         Map<String, Object> json = ImmutableMap.of(
                 "state", summary.state(),

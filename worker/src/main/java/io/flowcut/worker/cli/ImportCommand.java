@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.corrections.CvatImport;
-import io.flowcut.worker.run.ImportRun;
+import io.flowcut.worker.edits.CorrectionImport;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -60,9 +60,9 @@ final class ImportCommand extends BaseCommand {
                 .with(CvatImport.Option.CLASSES, classes)
                 .with(CvatImport.Option.APPROVE, approve)
                 .with(CvatImport.Option.OVERWRITE, overwrite);
-        ImportRun.Report report = new ImportRun(config.load(environment()), out).run(read, video);
+        CorrectionImport.Report report = new CorrectionImport(config.load(environment()), out).run(read, video);
         report.left().forEach(this::note);
-        for (ImportRun.Imported imported : report.videos()) {
+        for (CorrectionImport.Imported imported : report.videos()) {
             CvatImport.Result changes = imported.changes();
             String counts = changes.corrected() + " tracks corrected, " + changes.added() + " added, "
                     + changes.deleted() + " deleted";

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.jobs.status.Jobs;
 import io.flowcut.worker.service.RemoteService;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;

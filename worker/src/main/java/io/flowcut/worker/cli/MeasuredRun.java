@@ -110,7 +110,7 @@ record MeasuredRun(Path file, JsonNode run) {
     }
 
     /**
-     * That of a job whose videos are like those of the sample, each made longer or shorter by the same factor. It is empty for a run of a release
+     * The usage of a job whose videos are like those of the sample, each made longer or shorter by the same factor. It is empty for a run of a release
      * that made no plans.
      */
     Optional<JobUsage> usage(long frames, long videos) {
@@ -150,12 +150,12 @@ record MeasuredRun(Path file, JsonNode run) {
         return ConfigLoader.ofRun(run.path("config")).pipeline();
     }
 
-    /** Those of the labels beside run.json, for so many frames; empty where they are not there. */
+    /** The bytes of the labels beside run.json, for so many frames; empty where they are not there. */
     Optional<Long> labelBytes(long frames) {
         return bytes(Files.exists(file.resolveSibling(OutputNames.PACKED)) ? PACKED : FILES, frames);
     }
 
-    /** The same of the artifacts. A store outside of the folder may hold those of other jobs too, and is not measured. */
+    /** The bytes of the artifacts, for so many frames. A store outside of the folder may hold those of other jobs too, and is not measured. */
     Optional<Long> artifactBytes(long frames) {
         return run.at("/config/storage/uri").asText().isBlank()
                 ? bytes(List.of(OutputNames.ARTIFACTS), frames)

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.Executions;
+import io.flowcut.worker.jobs.temporal.Executions;
 import io.temporal.common.Priority;
 import java.util.Optional;
 import picocli.CommandLine.Option;

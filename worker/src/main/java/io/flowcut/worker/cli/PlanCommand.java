@@ -15,7 +15,7 @@ import io.flowcut.activities.video.input.CountLimit;
 import io.flowcut.activities.video.probe.LengthLimit;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.InputPlan;
+import io.flowcut.worker.jobs.inputs.InputPlan;
 import io.flowcut.workflows.video.VideoPlan;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.JobListener;
-import io.flowcut.worker.run.JobStatus;
+import io.flowcut.worker.jobs.client.JobListener;
+import io.flowcut.worker.jobs.status.JobStatus;
 import java.nio.file.Path;
 import java.util.Optional;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;

@@ -1,6 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.RemovalRun;
+import io.flowcut.worker.edits.VideoRemoval;
 import io.flowcut.workflows.Markdown;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,7 +36,7 @@ final class RemoveCommand extends BaseCommand {
     @Override
     void execute() {
         Set<String> ids = new LinkedHashSet<>(videos);
-        int left = new RemovalRun(config.load(environment()), out).run(ids);
+        int left = new VideoRemoval(config.load(environment()), out).run(ids);
         printf("removed %s; the output has %d%n", Markdown.count(ids.size(), "video"), left);
     }
 }

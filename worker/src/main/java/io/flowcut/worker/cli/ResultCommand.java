@@ -3,11 +3,11 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.jobs.client.JobWaiter;
+import io.flowcut.worker.jobs.client.ResultReader;
 import io.flowcut.worker.output.JobKind;
-import io.flowcut.worker.run.JobResult;
-import io.flowcut.worker.run.JobWatch;
-import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.RemoteService;
+import io.flowcut.worker.service.StopSignal;
 import io.flowcut.workflows.api.SelfTrainResult;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -56,16 +56,16 @@ final class ResultCommand extends BaseCommand {
         ProgressDisplay display = new ProgressDisplay(program(), output.quiet);
         try (RemoteService service = temporal.connect(environment());
                 AnyFiles files = new AnyFiles(loaded.storage().options(""))) {
-            JobResult result = new JobResult(service, loaded, files, tracking, job, display);
+            ResultReader result = new ResultReader(service, loaded, files, tracking, job, display);
             require(
                     out.isEmpty() || result.kind() == JobKind.LABELLING,
                     "--out: copies only the labels of a job that learns no model");
-            boolean done = JobWatch.awaitWorkers(service, job, files, tracking, display, stop);
+            boolean done = JobWaiter.awaitWorkers(service, job, files, tracking, display, stop);
             return done ? report(result) : stop.exitCode().orElseThrow();
         }
     }
 
-    private int report(JobResult result) {
+    private int report(ResultReader result) {
         return switch (result.kind()) {
             case LABELLING -> reporter(output).report(result.labelled(out));
             case ASSEMBLING -> {

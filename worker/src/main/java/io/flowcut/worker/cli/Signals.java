@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.step.Daemons;
-import io.flowcut.worker.run.StopSignal;
+import io.flowcut.worker.service.StopSignal;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.OptionalInt;

@@ -1,9 +1,9 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.JobFollower;
-import io.flowcut.worker.run.JobReport;
-import io.flowcut.worker.run.JobStatus;
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.jobs.status.JobStatus;
+import io.flowcut.worker.jobs.status.Jobs;
+import io.flowcut.worker.jobs.status.StatusPoller;
+import io.flowcut.worker.jobs.status.StatusReport;
 import io.flowcut.worker.service.RemoteService;
 import java.util.List;
 import java.util.Map;
@@ -55,18 +55,18 @@ final class StatusCommand extends BaseCommand {
         try (RemoteService service = temporal.connect(environment())) {
             Jobs jobs = new Jobs(service.client(), price);
             if (job != null) {
-                return show(jobs, new JobFollower(service.client(), job, price, /* billed= */ true));
+                return show(jobs, new StatusPoller(service.client(), job, price, /* billed= */ true));
             }
-            List<JobReport> all = jobs.list(MOST_LISTED);
+            List<StatusReport> all = jobs.list(MOST_LISTED);
             print(Map.of("jobs", all), StatusTable.of(all));
             return ExitCode.DONE;
         }
     }
 
     /** Shows a job, and where it is to be followed, again and again until it has ended. */
-    private int show(Jobs jobs, JobFollower follower) throws InterruptedException {
+    private int show(Jobs jobs, StatusPoller poller) throws InterruptedException {
         boolean live = watch || (terminal().interactive() && !once && !json.wanted);
-        JobReport report = jobs.report(job);
+        StatusReport report = jobs.report(job);
         while (live && report.status().open()) {
             if (terminal().interactive()) {
                 // Home, then clear below: less flicker than clearing first.
@@ -78,7 +78,7 @@ final class StatusCommand extends BaseCommand {
             Optional<JobStatus> later = Optional.empty();
             while (later.isEmpty()) {
                 TimeUnit.SECONDS.sleep(REFRESH_SECONDS);
-                later = follower.poll();
+                later = poller.poll();
             }
             report = jobs.report(later.get());
         }

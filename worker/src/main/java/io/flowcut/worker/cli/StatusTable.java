@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.run.JobReport;
-import io.flowcut.worker.run.JobStatus;
+import io.flowcut.worker.jobs.status.JobStatus;
+import io.flowcut.worker.jobs.status.StatusReport;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.Locale;
 final class StatusTable {
     private StatusTable() {}
 
-    static String of(List<JobReport> jobs) {
+    static String of(List<StatusReport> jobs) {
         if (jobs.isEmpty()) {
             return "no jobs\n";
         }
@@ -19,7 +19,7 @@ final class StatusTable {
         String format = "%-12s %-10s %22s %12s  %-20s  %6s  %-6s  %8s  "
                 + Terminal.column(jobs.stream().map(StatusTable::output), "OUTPUT") + "  %s";
         row(text, format, "STATE", "STAGE", "DONE", "LEFT", "STARTED", "FAILED", "MLFLOW", "PRIORITY", "OUTPUT", "JOB");
-        for (JobReport report : jobs) {
+        for (StatusReport report : jobs) {
             JobStatus job = report.status();
             JobStatus.Videos videos = job.videos();
             String done = job.total() > 0 ? job.done() + "/" + job.total() + " " + job.unit() : "";
@@ -44,12 +44,12 @@ final class StatusTable {
         return text.toString();
     }
 
-    private static String output(JobReport report) {
+    private static String output(StatusReport report) {
         return report.output().replaceFirst("^file://", "");
     }
 
     /** One job with all that is known of it. */
-    static String of(JobReport report) {
+    static String of(StatusReport report) {
         JobStatus job = report.status();
         StringBuilder text = new StringBuilder();
         row(text, "job      %s", job.job());

@@ -2,11 +2,11 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
-import io.flowcut.worker.run.Job;
-import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.LabelJob;
-import io.flowcut.worker.run.LearningJob;
-import io.flowcut.worker.run.Submission;
+import io.flowcut.worker.jobs.client.Job;
+import io.flowcut.worker.jobs.client.LabelJob;
+import io.flowcut.worker.jobs.client.LearningJob;
+import io.flowcut.worker.jobs.client.Submission;
+import io.flowcut.worker.jobs.ownership.JobOutput;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -56,12 +56,12 @@ public final class RegisteredModels {
         return config.prompts().learn() ? forTraining(labelling, fetch) : labelling;
     }
 
-    /** The same for the model that a training starts from. */
+    /** The settings with a folder in place of the model that a training starts from, if that is one of the registry. */
     public FlowCutConfig forTraining(FlowCutConfig given, Function<ModelVersion, String> fetch) {
         return resolve(given, "network.weights", given.training().network().weights(), fetch);
     }
 
-    /** The same training with the champion that its model has to beat. A training is worth having without that, so the registry may be away. */
+    /** The training with the champion that its model has to beat. A training is worth having without that, so the registry may be away. */
     public TrainingRequest withChampion(TrainingRequest training, Storage storage) {
         return training.with(
                 training.registerAs().filter(any -> tracking.hasServer()).flatMap(name -> contest(name, storage)));

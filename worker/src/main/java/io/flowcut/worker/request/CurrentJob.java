@@ -8,14 +8,14 @@ import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.jobs.opening.Admission;
+import io.flowcut.worker.jobs.opening.Opening;
+import io.flowcut.worker.jobs.ownership.OutputTaken;
+import io.flowcut.worker.jobs.temporal.Executions;
+import io.flowcut.worker.jobs.temporal.JobHistory;
+import io.flowcut.worker.jobs.tracking.TrackJobClient;
 import io.flowcut.worker.output.Claim;
 import io.flowcut.worker.output.JobKind;
-import io.flowcut.worker.run.Executions;
-import io.flowcut.worker.run.JobHistory;
-import io.flowcut.worker.run.JobStart;
-import io.flowcut.worker.run.Opening;
-import io.flowcut.worker.run.OutputTaken;
-import io.flowcut.worker.run.TrackJobClient;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.tracking.TrackJob;
@@ -56,8 +56,8 @@ record CurrentJob(FlowCutConfig worker, Storage storage, RunTracking tracking) {
         }
         try {
             Opening<T> opening = read.get();
-            try (JobStart start = new JobStart(worker, storage, opening.folder(), client, tracking, LOG::info)) {
-                return start.admit(job, opening.lookUp());
+            try (Admission admission = new Admission(worker, storage, opening.folder(), client, tracking, LOG::info)) {
+                return admission.admit(job, opening.lookUp());
             } catch (OutputTaken e) {
                 // The workflow offers the step again after a timer, so the wait takes no slot that the owner may need.
                 throw opening.waitsForOwner()

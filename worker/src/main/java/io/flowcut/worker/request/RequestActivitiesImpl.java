@@ -13,17 +13,17 @@ import io.flowcut.worker.experiments.AssemblyRun;
 import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.jobs.inputs.Places;
+import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.jobs.opening.AssemblyOpener;
+import io.flowcut.worker.jobs.opening.LabellingOpener;
+import io.flowcut.worker.jobs.opening.Opening;
+import io.flowcut.worker.jobs.opening.TrainingOpener;
+import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.AssemblyOpener;
-import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.Opening;
-import io.flowcut.worker.run.Places;
-import io.flowcut.worker.run.Preparation;
-import io.flowcut.worker.run.RequestedLabels;
-import io.flowcut.worker.run.TrainingOpener;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
@@ -113,8 +113,8 @@ final class RequestActivitiesImpl implements RequestActivities {
         }
     }
 
-    private RequestedLabels opener(LabelRequest asked, StepProgress progress) {
-        return new RequestedLabels(asked, "", preparation(progress));
+    private LabellingOpener opener(LabelRequest asked, StepProgress progress) {
+        return new LabellingOpener(asked, "", preparation(progress));
     }
 
     RegisteredModels registry() {
@@ -153,7 +153,7 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public void discardLabels(OpenedLabels opened) {
-        ActivityBoundary.call(progress -> RequestedLabels.cleared(opened, worker, storage));
+        ActivityBoundary.call(progress -> LabellingOpener.cleared(opened, worker, storage));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.flowcut.worker.request;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.run.TrackJobActivitiesImpl;
+import io.flowcut.worker.jobs.tracking.TrackJobActivitiesImpl;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
 import java.util.ArrayList;

@@ -8,15 +8,15 @@ import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.activities.training.sampling.CollectionSampler;
+import io.flowcut.worker.comparison.LabelComparison;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.SelfTrainingRun;
-import io.flowcut.worker.run.JobOutput;
-import io.flowcut.worker.run.LabelComparison;
-import io.flowcut.worker.run.Opening;
-import io.flowcut.worker.run.Places;
-import io.flowcut.worker.run.Preparation;
-import io.flowcut.worker.run.RequestedLabels;
-import io.flowcut.worker.run.SelfTrainingOpener;
+import io.flowcut.worker.jobs.inputs.Places;
+import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.jobs.opening.LabellingOpener;
+import io.flowcut.worker.jobs.opening.Opening;
+import io.flowcut.worker.jobs.opening.SelfTrainingOpener;
+import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelRequest;
@@ -61,7 +61,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
         return ActivityBoundary.call(progress -> {
             Location root = Location.of(stages.output());
             DatasetRequest all = stages.labels().request();
-            RequestedLabels labels = labelsInto(stages.folder(SelfTrainStage.LABEL), stages.name(), stages, progress);
+            LabellingOpener labels = labelsInto(stages.folder(SelfTrainStage.LABEL), stages.name(), stages, progress);
             List<VideoSource> videos = labels.videosOf(all);
             // An earlier attempt may have written the parts of this round already.
             List<CollectionSample.Part> earlier = round == 1
@@ -81,7 +81,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     public OpenedLabels openCopy(Stages stages, OpenedLabels first) {
         return ActivityBoundary.call(progress -> {
             String folder = new JobOutput(Location.of(stages.output()).resolve(SelfTrainStage.COPY)).uri();
-            RequestedLabels labels = labelsInto(folder, stages.name() + "-" + SelfTrainStage.COPY, stages, progress);
+            LabellingOpener labels = labelsInto(folder, stages.name() + "-" + SelfTrainStage.COPY, stages, progress);
             List<VideoSource> videos = labels.videosOf(first.request());
             // Prompts are drawn on the video as it is, and need no second opinion.
             videos.replaceAll(video -> video.prompts().isPresent()
@@ -108,11 +108,11 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     }
 
     /** Further labels of videos that were found already. */
-    private RequestedLabels labelsInto(String folder, String name, Stages stages, StepProgress progress) {
+    private LabellingOpener labelsInto(String folder, String name, Stages stages, StepProgress progress) {
         OpenedLabels first = stages.labels();
         LabelRequest asked =
                 new LabelRequest(List.of(first.output()), folder, Map.of(), Optional.of(name), /* replace= */ true);
-        return new RequestedLabels(
+        return new LabellingOpener(
                 asked,
                 StagingFolder.OF_A_STAGE,
                 new Preparation(
@@ -138,7 +138,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
     }
 
     private OpenedLabels cleared(OpenedLabels opened) {
-        return RequestedLabels.cleared(opened, requests.worker(), requests.storage());
+        return LabellingOpener.cleared(opened, requests.worker(), requests.storage());
     }
 
     private FileSystem files() {

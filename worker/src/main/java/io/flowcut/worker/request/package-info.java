@@ -1,5 +1,5 @@
 /**
- * Reads the plain JSON requests of other applications. It turns them into the same settings and inputs that the command
- * line produces.
+ * The activities by which the public workflows read their plain JSON requests, and publish and track their results. They use the same openers as
+ * commands.
  */
 package io.flowcut.worker.request;

@@ -2,16 +2,16 @@ package io.flowcut.worker.review;
 
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
+import io.flowcut.worker.jobs.client.JobLauncher;
+import io.flowcut.worker.jobs.client.JobListener;
+import io.flowcut.worker.jobs.client.LearningJob;
+import io.flowcut.worker.jobs.opening.InheritedSettings;
+import io.flowcut.worker.jobs.status.JobStatus;
 import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.run.JobLauncher;
-import io.flowcut.worker.run.JobListener;
-import io.flowcut.worker.run.JobStatus;
-import io.flowcut.worker.run.LearningJob;
-import io.flowcut.worker.run.RunSettings;
-import io.flowcut.worker.run.StopSignal;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.worker.service.Pipeline;
+import io.flowcut.worker.service.StopSignal;
 import io.flowcut.workflows.Markdown;
 import java.nio.file.Path;
 import java.util.Map;
@@ -106,7 +106,8 @@ public final class Learner extends BackgroundTask implements JobListener {
                     : launcher.run(
                             LearningJob.again(out, labels.snapshot().summary().name()),
                             setup.settings()
-                                    .apply(RunSettings.toLearnAgain(labels.storage.files(), labels.output.root())),
+                                    .apply(InheritedSettings.toLearnAgain(
+                                            labels.storage.files(), labels.output.root())),
                             out,
                             Optional.empty(),
                             setup.pipeline(),

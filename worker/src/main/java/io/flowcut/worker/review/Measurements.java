@@ -17,7 +17,7 @@ import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.activities.video.arena.Figure;
 import io.flowcut.activities.video.arena.FrameRate;
 import io.flowcut.activities.video.arena.Scale;
-import io.flowcut.worker.run.ExportSource;
+import io.flowcut.worker.output.ExportSource;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.nio.file.Path;

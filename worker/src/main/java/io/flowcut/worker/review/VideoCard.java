@@ -10,7 +10,7 @@ import io.flowcut.activities.formats.export.DoubtfulTracks;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.worker.run.ComparedTracks;
+import io.flowcut.worker.comparison.ComparedTracks;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;

@@ -11,7 +11,7 @@ import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.service.ProgramProcess;
 import io.flowcut.worker.service.ProgramProcess.Release;
 import java.awt.image.Raster;

@@ -27,7 +27,7 @@ import io.flowcut.activities.training.session.DrawnClips;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.Preset;
-import io.flowcut.worker.run.HubModelsTest;
+import io.flowcut.worker.endtoend.HubModelsTest;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.video.FrameRange;

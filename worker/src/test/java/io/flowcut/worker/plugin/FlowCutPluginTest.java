@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
-import io.flowcut.worker.run.JobStatus;
-import io.flowcut.worker.run.Jobs;
+import io.flowcut.worker.jobs.status.JobStatus;
+import io.flowcut.worker.jobs.status.Jobs;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.WorkerQueue;
 import io.flowcut.workflows.TaskQueues;

@@ -10,7 +10,7 @@ import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.video.FrameSource;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.nio.file.Files;

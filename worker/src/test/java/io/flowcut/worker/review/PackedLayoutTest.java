@@ -15,7 +15,7 @@ import io.flowcut.activities.formats.labels.ReadOptions;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.segment.sam.Click;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.channels.FileChannel;

@@ -3,7 +3,7 @@ package io.flowcut.worker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Json;
-import io.flowcut.worker.run.CameraClips;
+import io.flowcut.worker.endtoend.CameraClips;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;

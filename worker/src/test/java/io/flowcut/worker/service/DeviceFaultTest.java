@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.util.Timestamps;
 import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.testing.TinyModels;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.service.EngineFaults.Fault;
 import io.flowcut.worker.service.EngineFaults.Site;
 import io.flowcut.workflows.WorkflowIds;

@@ -10,7 +10,7 @@ import io.flowcut.activities.testing.SmallDisk;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import java.awt.geom.Point2D;
 import java.io.IOException;
 import java.io.UncheckedIOException;

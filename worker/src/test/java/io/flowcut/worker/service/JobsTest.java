@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
-import io.flowcut.worker.run.JobStatus;
+import io.flowcut.worker.jobs.status.JobStatus;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;

@@ -3,7 +3,7 @@ package io.flowcut.worker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.testing.TinyModels;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.decode.VideoContainer;
 import io.flowcut.activities.video.probe.MissingVideos;
 import io.flowcut.activities.video.probe.MovedVideos;
-import io.flowcut.worker.run.JobStatus;
+import io.flowcut.worker.jobs.status.JobStatus;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.api.history.v1.HistoryEvent;
 import java.io.File;

@@ -2,7 +2,7 @@ package io.flowcut.worker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,8 +7,8 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
-import io.flowcut.worker.run.JobFollower;
-import io.flowcut.worker.run.JobStatus;
+import io.flowcut.worker.jobs.status.JobStatus;
+import io.flowcut.worker.jobs.status.StatusPoller;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
@@ -217,7 +217,7 @@ class SharedClusterTest {
                 .addGrpcClientInterceptor(counter)
                 .build());
         try {
-            JobFollower follower = new JobFollower(WorkflowClient.newInstance(counted), job, 0, /* billed= */ true);
+            StatusPoller follower = new StatusPoller(WorkflowClient.newInstance(counted), job, 0, /* billed= */ true);
             assertThat(follower.poll().orElseThrow().videos().total()).isEqualTo(60);
             Thread.sleep(1500);
             assertThat(follower.poll()).isEmpty();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flowcut.activities.testing.TinyModels;
-import io.flowcut.worker.run.Outputs;
+import io.flowcut.worker.endtoend.Outputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

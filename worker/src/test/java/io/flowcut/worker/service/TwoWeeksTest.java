@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.mlflow.RealMlflow;
-import io.flowcut.worker.run.CameraClips;
+import io.flowcut.worker.endtoend.CameraClips;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.AssembleResult;

@@ -105,7 +105,8 @@ class ServedModelTest {
             // The inputs of the backbone differ in their last digits. FlowCut rounds the resized frame to bytes, which
             // the graph does not, and Python has another version of ONNX Runtime. The 8-bit backbone enlarges any such
             // difference. Of 16 masks of about 490 pixels, either cause alone changed up to 16 or 20 pixels, and
-            // both together gave an IoU of 0.969 to 1. Without both, one pixel differed in all, and with a backbone in
+            // both together gave an IoU of 0.969 to 1. Without either, one pixel differed in all, and with a backbone
+            // in
             // floats the rounding changed none.
             assertThat(served.get(way).findValues("iou")).as(way).allMatch(iou -> iou.asDouble() > 0.95);
         }

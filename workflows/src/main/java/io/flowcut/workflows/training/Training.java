@@ -58,7 +58,7 @@ public abstract class Training extends StagedWorkflow implements TrainingControl
      * Trains the model; the whole of the workflow, or the rest of it.
      *
      * @param continueAsNew goes on with the training in a new run, whose history is empty; does not return
-     * @param beginAgain the same from the start, after a stored object was missed
+     * @param beginAgain begins the training from the start in a new run, after a stored object was missed
      */
     protected final TrainingResult run(
             TrainingRequest request,

@@ -49,7 +49,7 @@ public record TrainingRequest(
         return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, resumeFrom, other);
     }
 
-    /** The same for a caller that makes the rounds itself. */
+    /** This request with one round, for a caller that makes the rounds itself. */
     public TrainingRequest inOneRound() {
         TrainingConfig once =
                 Settings.with(config, Map.of("rounds", Settings.with(config.rounds(), Map.of("count", 1))));

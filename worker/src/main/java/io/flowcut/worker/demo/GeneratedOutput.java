@@ -1,0 +1,91 @@
+package io.flowcut.worker.demo;
+
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.method.Provenance;
+import io.flowcut.activities.output.FrameNames;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.Publication;
+import io.flowcut.worker.output.RunFacts;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.VideoOutcome;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.VideoResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+
+/**
+ * Writes generated clips as a label output whose labels are the truth, with the frames in {@code frames/VIDEO}.
+ *
+ * @param finished told how many clips are done, from several threads
+ */
+public record GeneratedOutput(IntConsumer finished) {
+    /** What {@code labelledBy} says of true labels. */
+    public static final String TRUTH = "truth";
+
+    private static final String FRAMES = "frames";
+
+    /** @throws FlowCutException of type Storage when the folder holds frames or a run already, or cannot be written */
+    public RunSummary run(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
+        Instant started = Instant.now();
+        if (Files.exists(out.resolve(FRAMES)) || Files.exists(out.resolve(OutputNames.SUMMARY))) {
+            throw FlowCutException.storage(
+                    out, "holds frames or a run already; name another folder", new IOException("in use"));
+        }
+        Path frames = Output.localFolder(out.toString(), config.storage()).resolve(FRAMES);
+        try (Storage storage = new Storage(config.storage().options(Output.defaultStore(out.toString())))) {
+            return Publication.ofGenerated(
+                    new Output(config, out.toString(), storage),
+                    staging -> {
+                        List<VideoResult> videos = new GeneratedVideos(
+                                        frames, storage, config.pipeline().matching())
+                                .write(clips, finished);
+                        return assemble(name, config.pipeline(), videos, storage, staging);
+                    },
+                    () -> new RunFacts(
+                            name,
+                            config,
+                            Provenance.of(TRUTH),
+                            Preparation.promptsPath(config.pipeline()),
+                            0,
+                            List.of(),
+                            started,
+                            Instant.now()));
+        }
+    }
+
+    private static DatasetAssembly.Assembled assemble(
+            String name, PipelineConfig config, List<VideoResult> videos, Storage storage, String output) {
+        ArtifactStore store = storage.artifacts();
+        FrameNames names = FrameNames.stored(storage.artifacts());
+        OutputFolder folder = new OutputFolder(storage.files(), output);
+        MaskExport masks = new MaskExport(store, names);
+        List<VideoOutcome> outcomes = new ArrayList<>();
+        for (VideoResult video : videos) {
+            masks.process(video, folder, frames -> {});
+            outcomes.add(new VideoOutcome(outcomes.size(), Optional.of(video), Optional.empty()));
+        }
+        ArtifactRef recorded = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
+        AssembleRequest request = new AssembleRequest(name, recorded, config, output);
+        CheckedTracks checked = new CheckedTracks(storage.files(), output, store, recorded);
+        return new DatasetAssembly(store, names).process(request, Provenance.of(TRUTH), folder, checked, frames -> {});
+    }
+}

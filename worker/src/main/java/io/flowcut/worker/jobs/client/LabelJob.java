@@ -1,0 +1,132 @@
+package io.flowcut.worker.jobs.client;
+
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.method.Provenance;
+import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.jobs.inputs.Places;
+import io.flowcut.worker.jobs.opening.LabellingOpener;
+import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.LabelRequest;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.temporal.client.WorkflowOptions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Labels videos for a command, by the method or by a trained model. The command opens the request itself, so that a wrong input is refused at once.
+ *
+ * @param inputs folders of frames, video files, folders of such, or manifests, on disks or in S3
+ * @param replace whether the labels of another run may be written over
+ * @param append whether the output keeps its other videos
+ * @param tracked whether MLflow is told of it
+ * @param given the settings as the user gave them, where the command has looked up a model of the registry since
+ */
+public record LabelJob(
+        List<String> inputs,
+        String name,
+        boolean replace,
+        boolean append,
+        boolean tracked,
+        Optional<PipelineConfig> given)
+        implements Job<LabelJob.Labelled> {
+    private static final int MOST_NAMED = 500;
+
+    public LabelJob {
+        inputs = List.copyOf(inputs);
+    }
+
+    /** A job that replaces any earlier labels. */
+    public LabelJob(List<String> inputs, String name) {
+        this(inputs, name, /* replace= */ true, /* append= */ false, /* tracked= */ true, Optional.empty());
+    }
+
+    public LabelJob(List<String> inputs, String name, boolean replace, PipelineConfig given) {
+        this(inputs, name, replace, /* append= */ false, /* tracked= */ true, Optional.of(given));
+    }
+
+    public LabelJob appending() {
+        return new LabelJob(inputs, name, /* replace= */ false, /* append= */ true, tracked, given);
+    }
+
+    public LabelJob untracked() {
+        return new LabelJob(inputs, name, replace, append, /* tracked= */ false, given);
+    }
+
+    /**
+     * A finished job, whose outputs are written.
+     *
+     * @param summary with the first video alone
+     * @param page the page of its run in MLflow
+     */
+    public record Labelled(RunSummary summary, String report, Location folder, Optional<String> page) {}
+
+    @Override
+    public Submission<Labelled> submission(JobSession session) {
+        PipelineConfig resolved = session.checkedPipeline();
+        PipelineConfig asRequested = ConfigLoader.ofRequest(
+                        settings(session, given.orElse(resolved)), PipelineConfig.DEFAULT)
+                .pipeline();
+        OpenedLabels opened = labels(session)
+                .openForCommand(asRequested, resolved, id -> session.admission().claim(id, JobKind.LABELLING));
+        return submission(session, opened, result -> result.labelled(Optional.empty()));
+    }
+
+    @Override
+    public boolean waitsForOwner() {
+        return append;
+    }
+
+    /** The labels that this job asks for. Their inputs are as the user typed them, since messages name them. */
+    LabellingOpener labels(JobSession session) {
+        return new LabellingOpener(request(session, inputs), "", session.preparation());
+    }
+
+    <T> Submission<T> submission(JobSession session, OpenedLabels found, Function<ResultReader, T> result) {
+        DatasetRequest request = found.request();
+        String id = WorkflowIds.dataset(request.to(name, found.output()));
+        List<String> aliases = Stream.concat(Stream.of(found.job()), found.aliases().stream())
+                .filter(alias -> !alias.equals(id))
+                .toList();
+        OpenedLabels opened =
+                new OpenedLabels(request, found.output(), id, session.started().toEpochMilli(), !tracked, aliases);
+        boolean overwritten = session.service().durable()
+                && (((replace || append)
+                                && !session.output().isOf(session.storage().files(), id))
+                        || session.output().hasLostVideos(session.storage().files()));
+
+        // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
+        // for them.
+        List<String> places = inputs.size() > MOST_NAMED
+                ? List.of(request.manifest().uri())
+                : inputs.stream().map(Places::absolute).toList();
+        WorkflowOptions shown = Submission.shown(
+                id,
+                "Label " + Markdown.count(request.videos(), "video") + " as",
+                name,
+                "Method: " + Markdown.longCode(Provenance.of(request.config()).toString()),
+                Map.of("dataset", name, "videos", request.videos()));
+        return new Submission<>(JobKind.LABELLING, request(session, places), opened, shown, overwritten, result);
+    }
+
+    private LabelRequest request(JobSession session, List<String> places) {
+        return new LabelRequest(
+                places,
+                session.output().uri(),
+                settings(session, session.config().pipeline()),
+                Optional.of(name),
+                replace,
+                append);
+    }
+
+    private static Map<String, Object> settings(JobSession session, PipelineConfig pipeline) {
+        return Places.forAllWorkers(ConfigLoader.asRequest(pipeline), session.config());
+    }
+}

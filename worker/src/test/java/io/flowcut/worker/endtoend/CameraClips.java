@@ -1,0 +1,31 @@
+package io.flowcut.worker.endtoend;
+
+import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.video.TestVideo;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** Short clips of a fixed camera, which are the quickest to label. */
+public final class CameraClips {
+    public static final int FRAMES = 50;
+
+    private CameraClips() {}
+
+    /** Writes a clip in which a dark square goes round on a bright ground, from some angle on. */
+    public static Path write(Path file, int start, int frames) throws Exception {
+        Files.createDirectories(file.getParent());
+        TestVideo.mpeg4("mp4", 96, 64).showing(t -> frame(start + t / 8.0)).write(file, frames);
+        return file;
+    }
+
+    private static RgbImage frame(double angle) {
+        byte[] pixels = new byte[3 * 96 * 64];
+        Arrays.fill(pixels, (byte) 220);
+        Rle.full(10, 10)
+                .placed((int) (43 + 34 * Math.cos(angle)), (int) (27 + 20 * Math.sin(angle)), 96, 64)
+                .forEachPixel(i -> Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) 40));
+        return new RgbImage(96, 64, pixels);
+    }
+}

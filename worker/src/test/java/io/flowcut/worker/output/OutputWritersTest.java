@@ -1,0 +1,306 @@
+package io.flowcut.worker.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Garbage;
+import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.output.AppendedVideos;
+import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.StagedAssembly;
+import io.flowcut.activities.testing.S3Server;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.edits.VideoRemoval;
+import io.flowcut.worker.report.RunSummary;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What writers of one output do to each other, and what they make of the leavings of release 0.7.0. */
+class OutputWritersTest {
+    @TempDir
+    Path folder;
+
+    private final List<Storage> opened = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        opened.forEach(Storage::close);
+    }
+
+    private UnlabelledVideos writer(String machine, Location out, String endpoint) {
+        Path scratch = folder.resolve(machine).resolve("scratch");
+        Storage storage = new Storage(S3Server.options(folder.resolve("store").toString(), endpoint, 3, scratch));
+        opened.add(storage);
+        return new UnlabelledVideos(FlowCutConfig.DEFAULT.with("storage.scratch", scratch.toString()), storage, out);
+    }
+
+    private UnlabelledVideos onADisk() {
+        return writer("a", Location.of(folder.resolve("out")), "");
+    }
+
+    /** Writes a file of the inbox, and returns that folder. */
+    private Path give(String name, int content) throws IOException {
+        UnlabelledVideos.write(folder.resolve("inbox").resolve(name + ".mp4"), content);
+        return folder.resolve("inbox");
+    }
+
+    private static List<String> ids(UnlabelledVideos reader) {
+        return reader.output().snapshot().summary().videos().stream()
+                .map(SourceVideo::videoId)
+                .toList();
+    }
+
+    @Test
+    void aJobThatStopsBeforeItPublishesLeavesThePublishedArtifactsToTheGarbageCollection() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        jobs.append(give("a", 1));
+        ArtifactRef published = jobs.output().snapshot().found();
+        Files.delete(folder.resolve("inbox/a.mp4"));
+
+        jobs.stage(give("b", 2), false);
+        jobs.collectGarbage();
+        jobs.output().clearJobs();
+        jobs.collectGarbage();
+
+        ArtifactStore store = jobs.storage().artifacts();
+        assertThat(new Outcomes(store).labelled(published))
+                .singleElement()
+                .satisfies(video -> store.verify(video.tracks()));
+        assertThat(new Garbage(store).manifests()).hasSize(1);
+    }
+
+    @Test
+    void aJobTakesInWhatAPersonHasDoneSinceItWasAssembled() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        give("a", 1);
+        jobs.append(give("b", 2));
+        StagedLabels staged = jobs.stage(give("c", 3), true);
+        jobs.remove("a");
+        jobs.name(2, "zebra");
+
+        jobs.publish(staged);
+
+        assertThat(ids(jobs)).containsExactly("b", "c");
+        assertThat(jobs.output().snapshot().classes()).containsExactly("object", "zebra");
+        assertThat(jobs.output().snapshot().lacksCorrections()).isFalse();
+    }
+
+    @Test
+    void aReviewerWhoNeverStopsEditingCannotHoldUpAJob() throws Exception {
+        UnlabelledVideos jobs = onADisk();
+        jobs.append(give("a", 1));
+        AtomicBoolean published = new AtomicBoolean();
+        CountDownLatch editing = new CountDownLatch(1);
+        CompletableFuture<String> reviewer = CompletableFuture.supplyAsync(() -> {
+            for (int edit = 0; ; edit++) {
+                String name = "class-" + edit % 2;
+                FolderInUse.waitingFor(Duration.ofMinutes(1), () -> {
+                    jobs.name(1, name);
+                    jobs.commitEdits();
+                    return name;
+                });
+                editing.countDown();
+                if (published.get()) {
+                    return name;
+                }
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
+            }
+        });
+        editing.await();
+
+        jobs.append(give("b", 2));
+        published.set(true);
+
+        String last = reviewer.get();
+        assertThat(ids(jobs)).containsExactly("a", "b");
+        LabelledDataset labels = DatasetFinder.open(folder.resolve("out"));
+        assertThat(labels.categoryNames()
+                        .get(labels.tracks(labels.videos().get(0)).get(0).category()))
+                .isEqualTo(last);
+    }
+
+    @Test
+    void aRevisionIsRefusedWhereAnEarlierReleaseHasPublishedMeanwhile() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        give("a", 1);
+        jobs.append(give("b", 2));
+        try (OutputWriter writer = jobs.output().write(Duration.ZERO)) {
+            Revision revision = new Revision(writer);
+            revision.remove(Set.of("a"));
+            Files.writeString(folder.resolve("out/run.json"), " ", StandardOpenOption.APPEND);
+
+            assertThatThrownBy(revision::commit).hasMessageContaining("its labels have changed meanwhile");
+        }
+        assertThat(ids(jobs)).containsExactly("a", "b");
+        assertThat(folder.resolve("out/masks/a")).isNotEmptyDirectory();
+        assertThat(folder.resolve("out").resolve(OutputNames.STAGING)).doesNotExist();
+    }
+
+    @Test
+    @Tag("slow")
+    void machinesThatAskAtOnceTakeTurnsInS3() throws Exception {
+        try (S3Server server = new S3Server(folder.resolve("s3"))) {
+            Location out = Location.of("s3://" + S3Server.BUCKET + "/out");
+            List<UnlabelledVideos> machines = Stream.of("a", "b", "c")
+                    .map(name -> writer(name, out, server.endpoint()))
+                    .toList();
+            for (int video = 1; video <= 7; video++) {
+                give("v" + video, video);
+            }
+            machines.get(0).append(folder.resolve("inbox"));
+            try (OutputWriter first = machines.get(0).output().write(Duration.ZERO)) {
+                assertThatThrownBy(() -> machines.get(1).remove("v1")).isInstanceOf(FolderInUse.class);
+            }
+            StagedLabels staged = machines.get(0).stage(give("new", 8), true);
+
+            Parallel.forEach(out, List.of(0, 1, 2), machine -> {
+                UnlabelledVideos writer = machines.get(machine);
+                if (machine == 0) {
+                    writer.publish(staged);
+                }
+                for (String id : List.of("v" + (machine + 1), "v" + (machine + 4))) {
+                    new VideoRemoval(writer.config(), out.toString()).run(Set.of(id), writer.storage());
+                }
+            });
+
+            assertThat(ids(machines.get(0))).containsExactly("v7", "new");
+            assertThat(server.keys("out")).noneMatch(key -> key.contains("staging") || key.endsWith("publishing.json"));
+        }
+    }
+
+    @Test
+    void theOldestVideoOfARecorderKeepsItsLabelsWhenItsPlaceIsTaken() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        give("cam.2", 1);
+        give("cam.1", 2);
+        jobs.append(give("cam", 3));
+        // Two rotations later, only the newest of the three is left.
+        give("cam.2", 3);
+        give("cam.1", 4);
+
+        RunSummary summary = jobs.append(give("cam", 5));
+
+        assertThat(summary.appended()).isEqualTo(new AppendedVideos(2, 0, 3));
+        assertThat(jobs.output().snapshot().summary().byId())
+                .hasEntrySatisfying("cam", video -> assertThat(video.uri()).endsWith("cam.2.mp4"))
+                .hasEntrySatisfying("cam-2", video -> assertThat(video.digest()).isEqualTo(UnlabelledVideos.digest(5)));
+        assertThat(jobs.append(folder.resolve("inbox")).appended()).isEqualTo(new AppendedVideos(0, 0, 5));
+    }
+
+    @Test
+    void aFileThatIsGivenAloneIsANewVideoWhenTheEarlierOneLiesBesideIt() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        Path file = give("cam", 1).resolve("cam.mp4");
+        jobs.append(give("cam", 1));
+        give("cam.1", 1);
+        give("cam", 2);
+        Path list = Files.writeString(folder.resolve("list.txt"), file + "\n");
+
+        assertThat(jobs.append(list).appended()).isEqualTo(new AppendedVideos(1, 0, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemovalThatTheLastReleaseLeftHalfDoneIsNotUndoneByTheNextJob(boolean summaryGone) throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        give("a", 1);
+        jobs.append(give("b", 2));
+        Outcomes outcomes = new Outcomes(jobs.storage().artifacts());
+        Outcomes.Writer rest = outcomes.writer(Optional.empty());
+        rest.put(0, outcomes.byId(jobs.output().snapshot().found()).get("b"));
+        Path summary = folder.resolve("out/run.json");
+        Files.write(
+                folder.resolve("out").resolve(OutputNames.IMPORT),
+                Json.bytes(Map.of(
+                        "summary",
+                        Json.COMPACT.readTree(summary.toFile()),
+                        "found",
+                        rest.flush(),
+                        "removed",
+                        List.of("a"))));
+        if (summaryGone) {
+            Files.delete(summary);
+        }
+        Files.delete(folder.resolve("inbox/a.mp4"));
+
+        jobs.append(give("c", 3));
+
+        assertThat(ids(jobs)).containsExactly("b", "c");
+        assertThat(folder.resolve("out/masks").toFile().list()).containsExactlyInAnyOrder("b", "c");
+        assertThat(folder.resolve("out").resolve(OutputNames.IMPORT)).doesNotExist();
+    }
+
+    @Test
+    void aJobThatTheLastReleaseLeftHalfPublishedIsFinishedByTheNextReader() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        jobs.append(give("a", 1));
+        StagedLabels labels = jobs.stage(give("b", 2), true);
+        Location staging = Location.of(labels.opened().request().output());
+        Path out = folder.resolve("out");
+        StagedAssembly.find(DiskFiles.FAST, staging)
+                .orElseThrow()
+                .manifest()
+                .write(jobs.storage().artifacts());
+        DiskFiles.FAST.delete(staging.resolve("assembly.json"));
+        Files.write(out.resolve(OutputNames.PUBLISHING), Json.line(labels));
+        Files.delete(out.resolve(OutputNames.SUMMARY));
+        Files.move(staging.path().orElseThrow().resolve("masks/b"), out.resolve("masks/b"));
+        Files.move(
+                staging.path().orElseThrow().resolve(OutputNames.SEGMENTS),
+                out.resolve(OutputNames.SEGMENTS),
+                StandardCopyOption.REPLACE_EXISTING);
+
+        jobs.output().settle(done -> {});
+
+        assertThat(ids(jobs)).containsExactly("a", "b");
+        assertThat(DatasetFinder.open(out).videos()).hasSize(2);
+        assertThat(out.resolve(OutputNames.PUBLISHING)).doesNotExist();
+    }
+
+    @Test
+    void aJournalCannotNameFilesOutsideItsOutput() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        jobs.append(give("a", 1));
+        Path staged = Files.createDirectories(
+                folder.resolve("out").resolve(OutputNames.STAGING).resolve("x"));
+        Files.writeString(staged.resolve(OutputNames.SUMMARY), "{}");
+        Files.writeString(staged.resolve(OutputNames.ANNOTATIONS), "{}");
+        Files.writeString(folder.resolve("out").resolve(OutputNames.PUBLISHING), """
+                {"opened": "then", "lock": "", "commit": {"staging": "x", "masks": [], "outdatedMasks": ["../inbox"], "ownFiles": {}}}""");
+
+        assertThatThrownBy(jobs::commitEdits).hasMessageContaining("its journal names ../inbox");
+
+        assertThat(folder.resolve("inbox/a.mp4")).exists();
+    }
+}
