@@ -229,7 +229,7 @@ class ArchitectureTest {
         noClasses()
                 .that(others.and(not(resideInAnyPackage(folders.toArray(String[]::new)))))
                 // It tells what earlier releases made of the settings.
-                .and(not(simpleName("ReleasedRun")))
+                .and(not(simpleName("ReleasedVideoLabelling")))
                 .should()
                 .dependOnClassesThat(equivalentTo(RequestedMethod.Proposer.class))
                 .check(classes);
@@ -316,6 +316,16 @@ class ArchitectureTest {
                     .check(classes);
         }
     }
+
+    /** In the name of a class, a run is one of MLflow. */
+    @ArchTest
+    static final ArchRule runHasOneMeaning = classes()
+            .that()
+            .areTopLevelClasses()
+            .and()
+            .haveNameMatching(".*Runs?([A-Z]\\w*)?")
+            .should()
+            .resideInAnyPackage("io.flowcut.mlflow..", "..experiments", "io.flowcut.worker.jobs.tracking");
 
     @ArchTest
     static final ArchRule activitiesNeedNothingOfCommands = noClasses()

@@ -13,7 +13,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;

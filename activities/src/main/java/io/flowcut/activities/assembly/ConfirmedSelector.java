@@ -12,8 +12,8 @@ import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
@@ -37,10 +37,10 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
 
     /** Selects, or finds what an earlier call selected. Where nothing is confirmed, it takes all labels and says so. */
     SegmentSelection process(SelectRequest request, StepProgress progress) {
-        LabelRun run = LabelRun.read(files, request.labels());
+        StoredSummary run = StoredSummary.read(files, request.labels());
         String copyFolder = request.config().copy();
-        Optional<LabelRun> copy =
-                copyFolder.isEmpty() ? Optional.empty() : Optional.of(LabelRun.read(files, copyFolder));
+        Optional<StoredSummary> copy =
+                copyFolder.isEmpty() ? Optional.empty() : Optional.of(StoredSummary.read(files, copyFolder));
         String key = StepKey.of("select confirmed", VERSION)
                 .input(request.labels())
                 .input(identity(run))
@@ -59,7 +59,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
         return Settings.with(all, Map.of("warnings", warnings));
     }
 
-    private static String identity(LabelRun run) {
+    private static String identity(StoredSummary run) {
         Sha256 digest =
                 new Sha256().text(run.digests().dataset()).text(run.labelledBy().toString());
         run.videos().forEach(video -> digest.text(Json.text(video)));
@@ -67,7 +67,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
     }
 
     private SegmentSelection select(
-            SelectRequest request, LabelRun run, Optional<LabelRun> copy, StepProgress progress) {
+            SelectRequest request, StoredSummary run, Optional<StoredSummary> copy, StepProgress progress) {
         AssemblyConfig config = request.config();
         Map<String, List<List<TrackMask>>> deleted = new HashMap<>();
         CheckedTracks.forEach(
@@ -75,7 +75,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
                 Location.of(request.labels()),
                 run.videos(),
                 (video, corrections) -> deleted.put(video.videoId(), corrections.deleted()));
-        Map<String, SourceVideo> copied = copy.map(LabelRun::byId).orElse(Map.of());
+        Map<String, SourceVideo> copied = copy.map(StoredSummary::byId).orElse(Map.of());
         List<String> unconfirmed = new ArrayList<>();
         List<String> withoutCopy = new ArrayList<>();
         VideoEvidence.Counts counts = VideoEvidence.Counts.NONE;
@@ -134,7 +134,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
         return videos.isEmpty() ? Stream.empty() : Stream.of(FolderListing.some(videos, 3) + ": " + text);
     }
 
-    private TrackFile open(String folder, LabelRun run, WorkFolder copies) {
+    private TrackFile open(String folder, StoredSummary run, WorkFolder copies) {
         return TrackFile.open(files, folder, run.digests().annotations(), copies.path())
                 .orElseThrow(
                         () -> FlowCutException.badInput(folder, "its tracks are missing or were changed; label again"));

@@ -4,7 +4,7 @@ import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.activities.video.probe.MissingVideos;
 import io.flowcut.activities.video.probe.MovedVideos;
@@ -53,9 +53,9 @@ final class ExpiredVideos {
 
     private void findReplaced(FileSystem files, Location folder) {
         // An annotated dataset may be a single file.
-        Optional<LabelRun> run = files.isFolder(folder) ? LabelRun.find(files, folder) : Optional.empty();
+        Optional<StoredSummary> run = files.isFolder(folder) ? StoredSummary.find(files, folder) : Optional.empty();
         if (run.isPresent()) {
-            MovedVideos places = LabelRun.places(files, folder);
+            MovedVideos places = StoredSummary.places(files, folder);
             run.get().videos().stream()
                     .filter(video -> places.findsAnother(video.uri(), video.digest()))
                     .map(video -> new Recorded(places.find(video.uri(), video.digest()), video.digest()))

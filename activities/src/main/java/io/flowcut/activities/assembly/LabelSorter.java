@@ -9,7 +9,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.LabelledFrames;

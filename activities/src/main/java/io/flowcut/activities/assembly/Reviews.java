@@ -9,7 +9,7 @@ import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Estimate;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;
@@ -42,7 +42,7 @@ final class Reviews {
             Location folder = Location.of(selection.labels());
             // An annotated dataset may be a single file.
             if (files.isFolder(folder)) {
-                LabelRun.find(files, folder).ifPresent(run -> {
+                StoredSummary.find(files, folder).ifPresent(run -> {
                     CheckedTracks.forEach(files, folder, run.videos(), this::add);
                     run.videos()
                             .forEach(
@@ -57,7 +57,7 @@ final class Reviews {
         }
     }
 
-    private void add(LabelRun.SourceVideo video, Corrections corrections) {
+    private void add(StoredSummary.SourceVideo video, Corrections corrections) {
         corrected = true;
         for (List<TrackMask> masks : corrections.deleted()) {
             int count = Math.min(NEGATIVES, masks.size());

@@ -11,7 +11,7 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
@@ -42,7 +42,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
 
     /** Selects, or finds what an earlier call selected. */
     SegmentSelection process(SelectRequest request, StepProgress progress) {
-        LabelRun run = LabelRun.read(files, request.labels());
+        StoredSummary run = StoredSummary.read(files, request.labels());
         AssemblyConfig config = request.config();
         String key = StepKey.of("select", VERSION)
                 .input(run.digests().segments())
@@ -73,8 +73,8 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
     }
 
     private SegmentSelection select(
-            SelectRequest request, LabelRun run, Optional<TrackFile> tracks, StepProgress progress) {
-        Map<String, LabelRun.SourceVideo> waiting = new TreeMap<>(run.byId());
+            SelectRequest request, StoredSummary run, Optional<TrackFile> tracks, StepProgress progress) {
+        Map<String, StoredSummary.SourceVideo> waiting = new TreeMap<>(run.byId());
 
         Dropped dropped = Dropped.NONE;
         try (SegmentSource file = SegmentSource.open(
@@ -85,7 +85,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 // The videos without any pair come last.
                 String videoId = next.map(SegmentFile.Entry::videoId)
                         .orElseGet(() -> waiting.keySet().iterator().next());
-                LabelRun.SourceVideo source = waiting.remove(videoId);
+                StoredSummary.SourceVideo source = waiting.remove(videoId);
                 if (source == null) {
                     throw FlowCutException.badInput(
                             request.labels(), "segments.json: video " + videoId + " is not among those of run.json");
@@ -115,7 +115,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
     }
 
     /** Of the settings of the matching that are stricter than those of the assembly. */
-    private static List<String> warnings(SelectRequest request, LabelRun run) {
+    private static List<String> warnings(SelectRequest request, StoredSummary run) {
         int maxGap = run.config().maxGap();
         double minIou = run.config().minIou();
         AssemblyConfig config = request.config();

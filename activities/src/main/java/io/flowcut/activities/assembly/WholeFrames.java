@@ -10,7 +10,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
 import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.video.LabelledFrames;

@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
@@ -40,7 +40,7 @@ record FirstManifests(FileSystem files, ArtifactStore store, Location output, St
 
     private record Step(double seconds) {}
 
-    boolean wroteTheLabels(RunManifest manifest) {
+    boolean wroteTheLabels(OutputManifest manifest) {
         if (!manifest.name().equals(name)) {
             return false;
         }

@@ -11,7 +11,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.flowcut.activities.collection;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.config.ClassNames;
 import java.util.List;

@@ -13,11 +13,11 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.RecordedOrigin;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.MovedVideos;
@@ -56,10 +56,10 @@ public final class OutputSnapshot {
     private final ArtifactStore store;
     private final Location root;
     private final Optional<FileSystem.Entry> summaryFile;
-    private final Optional<LabelRun> summary;
-    private final Optional<RunManifest> beside;
+    private final Optional<StoredSummary> summary;
+    private final Optional<OutputManifest> beside;
     private final Optional<ReleasedEdit> unfinished;
-    private final Optional<RunManifest> run;
+    private final Optional<OutputManifest> run;
     private final RecordedOrigin usualOrigin;
     private final Map<String, SourceVideo> recorded = new LinkedHashMap<>();
     private final Supplier<ArtifactRef> found = Suppliers.memoize(this::findOutcomes)::get;
@@ -86,11 +86,11 @@ public final class OutputSnapshot {
         // It is looked at first, so that a commit during the reading is noticed later.
         summaryFile = summaryFile();
         unfinished = ReleasedEdit.find(files, root);
-        summary = unfinished.map(ReleasedEdit::summary).or(() -> LabelRun.find(files, root));
+        summary = unfinished.map(ReleasedEdit::summary).or(() -> StoredSummary.find(files, root));
         summary.ifPresent(one -> one.videos().forEach(video -> recorded.put(video.videoId(), video)));
         unfinished.ifPresent(edit -> edit.removed().forEach(recorded::remove));
-        usualOrigin = summary.map(LabelRun::usualOrigin).orElse(UNKNOWN);
-        beside = RunManifest.beside(files, root);
+        usualOrigin = summary.map(StoredSummary::usualOrigin).orElse(UNKNOWN);
+        beside = OutputManifest.beside(files, root);
         run = findManifest();
     }
 
@@ -98,7 +98,7 @@ public final class OutputSnapshot {
         return files.statFile(root.resolve(OutputNames.SUMMARY));
     }
 
-    private Optional<RunManifest> findManifest() {
+    private Optional<OutputManifest> findManifest() {
         if (unfinished.isPresent()) {
             return Optional.of(unfinished.get().manifest(root, beside));
         }
@@ -109,18 +109,18 @@ public final class OutputSnapshot {
         }
         FirstManifests first =
                 new FirstManifests(files, store, root, summary.get().name());
-        Predicate<RunManifest> wroteThem = one -> one.digest().isEmpty()
+        Predicate<OutputManifest> wroteThem = one -> one.digest().isEmpty()
                 ? first.wroteTheLabels(one)
                 : one.digest().equals(digest());
-        return beside.filter(wroteThem).or(() -> RunManifest.search(store, root, wroteThem));
+        return beside.filter(wroteThem).or(() -> OutputManifest.search(store, root, wroteThem));
     }
 
     /** Tells this snapshot from every other one of its output. */
     public String version() {
         return String.join(
                 " ",
-                beside.map(RunManifest::finished).orElse("-"),
-                summary.map(LabelRun::startedAt).orElse("-"),
+                beside.map(OutputManifest::finished).orElse("-"),
+                summary.map(StoredSummary::startedAt).orElse("-"),
                 digest(),
                 unfinished.map(edit -> edit.found().sha256()).orElse("-"));
     }
@@ -128,18 +128,20 @@ public final class OutputSnapshot {
     /** Whether the output is still as it was read. It takes two small requests. */
     public boolean isCurrent() {
         return summaryFile().equals(summaryFile)
-                && RunManifest.beside(files, root).map(RunManifest::finished).equals(beside.map(RunManifest::finished));
+                && OutputManifest.beside(files, root)
+                        .map(OutputManifest::finished)
+                        .equals(beside.map(OutputManifest::finished));
     }
 
-    public Optional<LabelRun> findSummary() {
+    public Optional<StoredSummary> findSummary() {
         return summary;
     }
 
     /** @throws FlowCutException of type BadInput when run.json is missing or damaged */
-    public LabelRun summary() {
+    public StoredSummary summary() {
         return summary.orElseGet(() -> {
             // This names the cause, unless a commit has ended meanwhile.
-            LabelRun.asRecorded(new LabelFiles(files), root.toString());
+            StoredSummary.asRecorded(new LabelFiles(files), root.toString());
             throw FlowCutException.storage(root, "has changed while it was read", null);
         });
     }
@@ -155,11 +157,11 @@ public final class OutputSnapshot {
 
     private ArtifactRef findOutcomes() {
         summary();
-        RunManifest manifest = run.orElseThrow(
+        OutputManifest manifest = run.orElseThrow(
                 () -> FlowCutException.badInput(
                         root,
                         "the artifacts of its labels are not there; run flowcut label again, or name their store with --set storage.uri=..."));
-        MovedVideos places = LabelRun.places(files, root);
+        MovedVideos places = StoredSummary.places(files, root);
         return new Outcomes(store).replace(manifest.found(), video -> {
             String before = video.info().source().uri();
             String now = places.find(before, video.info().digest());
@@ -174,14 +176,14 @@ public final class OutputSnapshot {
 
     /** The state of the corrections that the labels were written with; empty where a release up to 0.7.0 wrote them. */
     public Optional<CorrectionState> writtenWith() {
-        return run.map(RunManifest::corrections).map(CorrectionState::new);
+        return run.map(OutputManifest::corrections).map(CorrectionState::new);
     }
 
     /** Whether the labels of an output are known to lack corrections that are stored. It does not read run.json, which may be large. */
     public static boolean lacksCorrections(FileSystem files, Location root) {
         return files.isFile(root.resolve(OutputNames.IMPORT))
-                || RunManifest.beside(files, root)
-                        .map(RunManifest::corrections)
+                || OutputManifest.beside(files, root)
+                        .map(OutputManifest::corrections)
                         .filter(written -> !written.equals(
                                 CorrectionState.read(files, root).files()))
                         .filter(any -> files.isFile(root.resolve(OutputNames.SUMMARY)))
@@ -213,7 +215,7 @@ public final class OutputSnapshot {
         return summary.map(one -> one.digests().dataset()).orElse("");
     }
 
-    public Optional<RunManifest> manifest() {
+    public Optional<OutputManifest> manifest() {
         return run;
     }
 
@@ -281,7 +283,8 @@ public final class OutputSnapshot {
         }
     }
 
-    private void restore(LabelRun all, Predicate<String> wanted, Consumer<VideoResult> action, StepProgress progress) {
+    private void restore(
+            StoredSummary all, Predicate<String> wanted, Consumer<VideoResult> action, StepProgress progress) {
         Map<String, VideoResult> stored = new HashMap<>();
         forEachStored(video -> stored.put(video.videoId(), video));
         String namedBy = all.classes() == null ? "" : all.classes().namedBy();
@@ -378,7 +381,7 @@ public final class OutputSnapshot {
 
     /** The ids that a folder remembers, or else those that the last job into it gave; a submitted job may have left no run.json. */
     public static KnownVideos knownVideos(FileSystem files, ArtifactStore store, Location folder) {
-        Supplier<Map<String, Integer>> frames = Suppliers.memoize(() -> LabelRun.find(files, folder).stream()
+        Supplier<Map<String, Integer>> frames = Suppliers.memoize(() -> StoredSummary.find(files, folder).stream()
                 .flatMap(run -> run.videos().stream())
                 .collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::frames)))::get;
         return knownIds(files, store, folder).withFrames(frames);
@@ -387,11 +390,11 @@ public final class OutputSnapshot {
     private static KnownVideos knownIds(FileSystem files, ArtifactStore store, Location folder) {
         return KnownVideos.read(files, folder).orElseGet(() -> {
             KnownVideos known = new KnownVideos();
-            Optional<LabelRun> summary = LabelRun.find(files, folder);
+            Optional<StoredSummary> summary = StoredSummary.find(files, folder);
             if (summary.isPresent()) {
                 summary.get().videos().forEach(video -> known.put(video.videoId(), video.uri()));
             } else {
-                RunManifest.find(store, folder.uri())
+                OutputManifest.find(store, folder.uri())
                         .ifPresent(run -> new Outcomes(store)
                                 .labelled(run.found())
                                 .forEach(video -> known.put(

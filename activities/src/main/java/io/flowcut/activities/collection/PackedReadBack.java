@@ -6,7 +6,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.output.packed.FrameRow;
 import io.flowcut.activities.output.packed.MaskRow;
 import io.flowcut.activities.output.packed.PackedFolder;

@@ -6,8 +6,8 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.CollectionChanges;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param found how the videos ended, before any correction
  * @param removed the videos that the labels may still have, and that {@code found} lacks
  */
-record ReleasedEdit(LabelRun summary, ArtifactRef found, List<String> removed) {
+record ReleasedEdit(StoredSummary summary, ArtifactRef found, List<String> removed) {
     private record Stored(
             JsonNode summary, ArtifactRef found, @Nullable List<String> removed) {}
 
@@ -36,7 +36,7 @@ record ReleasedEdit(LabelRun summary, ArtifactRef found, List<String> removed) {
                     throw new IOException("summary or found is missing");
                 }
                 return new ReleasedEdit(
-                        LabelRun.of(stored.summary()),
+                        StoredSummary.of(stored.summary()),
                         stored.found(),
                         Objects.requireNonNullElse(stored.removed(), List.of()));
             } catch (IOException e) {
@@ -47,9 +47,9 @@ record ReleasedEdit(LabelRun summary, ArtifactRef found, List<String> removed) {
     }
 
     /** It has no digest, since no file of the labels can be trusted. */
-    RunManifest manifest(Location output, Optional<RunManifest> beside) {
-        CollectionChanges changes = beside.map(RunManifest::changes).orElse(CollectionChanges.NONE);
-        return RunManifest.of(output.uri(), summary.name(), "", List.of(found))
+    OutputManifest manifest(Location output, Optional<OutputManifest> beside) {
+        CollectionChanges changes = beside.map(OutputManifest::changes).orElse(CollectionChanges.NONE);
+        return OutputManifest.of(output.uri(), summary.name(), "", List.of(found))
                 .with(changes.afterRemoving(removed.size()));
     }
 }

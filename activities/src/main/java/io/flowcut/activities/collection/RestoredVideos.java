@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;

@@ -13,10 +13,10 @@ import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -154,11 +154,11 @@ public final class CheckedTracks {
     }
 
     private static Location folder(String output) {
-        return Location.of(RunManifest.published(output)).resolve(OutputNames.CHECKED);
+        return Location.of(OutputManifest.published(output)).resolve(OutputNames.CHECKED);
     }
 
     private Map<String, Video> labelledVideos() {
-        return LabelRun.find(files, folder.parent()).stream()
+        return StoredSummary.find(files, folder.parent()).stream()
                 .flatMap(run -> run.videos().stream())
                 .collect(Collectors.toMap(SourceVideo::videoId, video -> new Video(video.digest(), video.uri())));
     }

@@ -5,8 +5,8 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class CorrectionFolder {
         folder = output.resolve(OutputNames.CHECKED);
         Map<String, Video> byId = new HashMap<>();
         for (SourceVideo video :
-                LabelRun.find(files, output).map(LabelRun::videos).orElse(List.of())) {
+                StoredSummary.find(files, output).map(StoredSummary::videos).orElse(List.of())) {
             byId.put(video.videoId(), new Video(video.digest(), video.uri()));
         }
         files.list(folder, entry -> {

@@ -9,7 +9,7 @@ import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
@@ -36,7 +36,7 @@ public final class DatasetAssembly {
     private ClassNumbers numbers = ClassNumbers.NEW;
 
     /** Labels that were written, and what they were made from. Whoever publishes them keeps the manifest in the store. */
-    public record Assembled(DatasetResult result, RunManifest manifest) {}
+    public record Assembled(DatasetResult result, OutputManifest manifest) {}
 
     public DatasetAssembly(ArtifactStore store, FrameNames names) {
         this(store, names, VideoParts.EARLIER_HEAP);
@@ -119,7 +119,7 @@ public final class DatasetAssembly {
             throw FlowCutException.storage(request.output(), "the dataset cannot be written: " + cause.getMessage(), e);
         }
         // What was found comes first: flowcut import starts from there.
-        RunManifest manifest = RunManifest.of(
+        OutputManifest manifest = OutputManifest.of(
                         request.output(), request.name(), labels, List.of(request.outcomes(), corrected))
                 .with(changes)
                 .with(totals.tracksByBatch(), totals.warnings());
@@ -135,7 +135,7 @@ public final class DatasetAssembly {
     }
 
     /** Counts labels that were written earlier. */
-    public static DatasetResult describe(ArtifactStore store, RunManifest written, Optional<ClassCounts> classes) {
+    public static DatasetResult describe(ArtifactStore store, OutputManifest written, Optional<ClassCounts> classes) {
         DatasetTotals totals = new DatasetTotals();
         new Outcomes(store).from(0, written.corrected()).forEach(totals::add);
         DatasetResult counted = totals.result(written.corrected(), written.digest(), List.of());

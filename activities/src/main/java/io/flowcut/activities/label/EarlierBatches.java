@@ -3,7 +3,7 @@ package io.flowcut.activities.label;
 import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.workflows.error.ErrorType;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * What there is of packed labels before they are written anew.
  *
  * @param batches those of the published labels
- * @param tracksByBatch as in {@link RunManifest}
+ * @param tracksByBatch as in {@link OutputManifest}
  * @param finished the paths of the parts that need not be written again, since they are published or staged
  */
 public record EarlierBatches(
@@ -30,7 +30,7 @@ public record EarlierBatches(
     private static final Logger LOG = LoggerFactory.getLogger(EarlierBatches.class);
 
     /** @param run the one that wrote the labels */
-    public static EarlierBatches of(PackedFolder published, Optional<RunManifest> run) {
+    public static EarlierBatches of(PackedFolder published, Optional<OutputManifest> run) {
         Optional<FileSystem.Entry> manifest =
                 published.files().stat(published.root().resolve(OutputNames.PACKED));
         if (manifest.isEmpty()) {
@@ -39,7 +39,7 @@ public record EarlierBatches(
         try {
             return new EarlierBatches(
                     published.manifest().batches(),
-                    run.map(RunManifest::tracksByBatch).orElse(Map.of()),
+                    run.map(OutputManifest::tracksByBatch).orElse(Map.of()),
                     // Something else has written to a part that is younger than its manifest, so labelling again
                     // repairs it.
                     published.partsOlderThan(manifest.get().modifiedAtTheLatest()));

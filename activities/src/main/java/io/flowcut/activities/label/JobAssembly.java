@@ -15,7 +15,7 @@ import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagingFolder;
@@ -68,7 +68,7 @@ public record JobAssembly(
     }
 
     private Location output() {
-        return Location.of(RunManifest.published(request.output()));
+        return Location.of(OutputManifest.published(request.output()));
     }
 
     private Assembled mergeWith(OutputSnapshot base) {

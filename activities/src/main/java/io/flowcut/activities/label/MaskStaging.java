@@ -13,7 +13,7 @@ import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
@@ -44,7 +44,7 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
             .build();
 
     private Location published() {
-        return Location.of(RunManifest.published(output));
+        return Location.of(OutputManifest.published(output));
     }
 
     private String target() {
@@ -62,7 +62,7 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
     private boolean wasFoundEarlier(VideoResult video) {
         return StagingFolder.isOne(target())
                 && files.isFile(published().resolve(OutputNames.SEGMENTS))
-                && RunManifest.beside(files, published())
+                && OutputManifest.beside(files, published())
                         .map(run -> FOUND_EARLIER.get(run.found(), found -> OutputSnapshot.masksIn(store, found)))
                         .filter(masks -> masks.contains(OutputSnapshot.masksOf(video)))
                         .isPresent();

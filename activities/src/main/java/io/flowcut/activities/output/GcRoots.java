@@ -22,14 +22,14 @@ public record GcRoots(ArtifactStore store) {
     private static final String COMMITTED = "next-";
 
     /** @param ofTheJob the outcomes of the job's own videos, which it needs again if the output changes before it publishes */
-    public void keepStaged(RunManifest manifest, ArtifactRef ofTheJob) {
+    public void keepStaged(OutputManifest manifest, ArtifactRef ofTheJob) {
         ObjectNode root = Json.COMPACT.valueToTree(manifest);
         store.keep(STAGED + manifest.id(), Json.bytes(root.putPOJO("ofTheJob", ofTheJob)));
     }
 
     /** For a job that will not publish. */
     public void forgetStaged(Location output) {
-        new Garbage(store).forget(STAGED + RunManifest.id(output.uri()));
+        new Garbage(store).forget(STAGED + OutputManifest.id(output.uri()));
     }
 
     /**
@@ -37,14 +37,14 @@ public record GcRoots(ArtifactStore store) {
      *
      * @param base the labels that it replaces. A process with another store may have finished their commit, so that they still have this provisional root
      */
-    public void keepCommitted(RunManifest manifest, Optional<RunManifest> base) {
+    public void keepCommitted(OutputManifest manifest, Optional<OutputManifest> base) {
         base.filter(published -> isRootOf(COMMITTED + manifest.id(), published))
                 .ifPresent(published -> published.write(store));
         store.keep(COMMITTED + manifest.id(), manifest.json());
     }
 
     /** Called after that commit. A job's staged labels keep their root, unless these are they. */
-    public void moveToCommitted(RunManifest published) {
+    public void moveToCommitted(OutputManifest published) {
         published.write(store);
         Garbage garbage = new Garbage(store);
         store.together(() -> garbage.forget(COMMITTED + published.id()), () -> {
@@ -55,12 +55,12 @@ public record GcRoots(ArtifactStore store) {
     }
 
     /** Whether published labels still have a provisional root. */
-    public boolean lagBehind(RunManifest published) {
+    public boolean lagBehind(OutputManifest published) {
         return !provisional(published).isEmpty();
     }
 
     /** Makes published labels the root of their output, if this store has a provisional root of them. */
-    public void moveTo(RunManifest published) {
+    public void moveTo(OutputManifest published) {
         List<String> provisional = provisional(published);
         if (!provisional.isEmpty()) {
             published.write(store);
@@ -68,15 +68,15 @@ public record GcRoots(ArtifactStore store) {
         }
     }
 
-    private List<String> provisional(RunManifest published) {
+    private List<String> provisional(OutputManifest published) {
         return Stream.of(STAGED + published.id(), COMMITTED + published.id())
                 .filter(id -> isRootOf(id, published))
                 .toList();
     }
 
-    private boolean isRootOf(String id, RunManifest labels) {
+    private boolean isRootOf(String id, OutputManifest labels) {
         return store.kept(id)
-                .flatMap(content -> RunManifest.read(id, content))
+                .flatMap(content -> OutputManifest.read(id, content))
                 .filter(kept -> kept.finished().equals(labels.finished()))
                 .isPresent();
     }

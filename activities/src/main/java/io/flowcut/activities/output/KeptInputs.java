@@ -20,7 +20,7 @@ public final class KeptInputs {
 
     /** The name of their manifest in the store. */
     public static String id(String output) {
-        return PREFIX + RunManifest.id(output);
+        return PREFIX + OutputManifest.id(output);
     }
 
     public static boolean isId(String manifest) {

@@ -139,7 +139,7 @@ public final class OutputFolder {
         // The journal of an earlier release would bring the earlier labels back.
         files.delete(root.resolve(OutputNames.IMPORT));
         Optional<String> described =
-                LabelRun.find(files, root).map(run -> run.digests().dataset());
+                StoredSummary.find(files, root).map(run -> run.digests().dataset());
         if (!described.orElse(digest).equals(digest)) {
             delete(OutputNames.SUMMARY);
         }

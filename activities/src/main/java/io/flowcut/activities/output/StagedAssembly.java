@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param ofTheJob the outcomes of the job's own videos, from which the labels are assembled again if the output has changed
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record StagedAssembly(String base, ArtifactRef ofTheJob, DatasetResult result, RunManifest manifest) {
+public record StagedAssembly(String base, ArtifactRef ofTheJob, DatasetResult result, OutputManifest manifest) {
     private static final String FILE = "assembly.json";
 
     public void write(FileSystem files, Location staging) {

@@ -27,12 +27,12 @@ public final class StagingFolder {
 
     /** The URI of the folder that receives {@code masks/}, given the one that a job writes to. */
     public static String ofMasks(String staging) {
-        return Location.of(staging).name().endsWith(WITHOUT_MASKS) ? RunManifest.published(staging) : staging;
+        return Location.of(staging).name().endsWith(WITHOUT_MASKS) ? OutputManifest.published(staging) : staging;
     }
 
     /** Whether a job writes to a staging folder. One that a command of 0.5.0 or earlier has submitted writes straight to its output. */
     public static boolean isOne(String uri) {
-        return !RunManifest.published(uri).equals(uri);
+        return !OutputManifest.published(uri).equals(uri);
     }
 
     /** Whether a folder among the staged ones is that of a job. */

@@ -87,9 +87,9 @@ class FrameKindsTest {
         VideoIndex.Folder index = StoredJson.read(store, turned.index(), VideoIndex.Folder.class);
         String before = new VideoIndex.Folder(index.files(), null).digest();
         assertThat(turned.digest()).isNotEqualTo(before);
-        VideoInfo earlier = EarlierReading.of(turned, before, 96, 64, store).orElseThrow();
+        VideoInfo earlier = ReleasedReading.of(turned, before, 96, 64, store).orElseThrow();
         assertThat(read(earlier, 0).width()).isEqualTo(96);
-        assertThat(EarlierReading.of(turned, "of another file", 96, 64, store)).isEmpty();
+        assertThat(ReleasedReading.of(turned, "of another file", 96, 64, store)).isEmpty();
     }
 
     @Test

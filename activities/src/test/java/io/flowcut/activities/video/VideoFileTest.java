@@ -203,10 +203,10 @@ public class VideoFileTest {
         VideoInfo info = prober.probe(source(file));
         String content = Sha256.of(file);
         assertThat(info.digest()).isNotEqualTo(content);
-        VideoInfo earlier = EarlierReading.of(info, content, 96, 64, store).orElseThrow();
+        VideoInfo earlier = ReleasedReading.of(info, content, 96, 64, store).orElseThrow();
         assertThat(corners(sequential(earlier).get(1)))
                 .isEqualTo(Stream.of(3, 2, 1, 0).map(stored::get).toList());
-        assertThat(EarlierReading.of(info, "of another file", 96, 64, store)).isEmpty();
+        assertThat(ReleasedReading.of(info, "of another file", 96, 64, store)).isEmpty();
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.flowcut.activities.evaluation.TrackEvaluation;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.client.LabelJob;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.config.InstancesConfig;
 import java.nio.file.Path;
@@ -150,7 +150,7 @@ final class AblateCommand extends BaseCommand {
             long computed,
             long reused) {}
 
-    private static Row row(String name, Path found, SortedMap<String, Path> masks, RunSummary summary) {
+    private static Row row(String name, Path found, SortedMap<String, Path> masks, OutputSummary summary) {
         List<TrackEvaluation.Result> videos = new ArrayList<>();
         masks.forEach((video, truth) -> videos.add(TrackEvaluation.of(truth, found.resolve(video))));
         return new Row(

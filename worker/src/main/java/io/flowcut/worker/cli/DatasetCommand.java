@@ -1,7 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.edits.PendingCorrections;
 import io.flowcut.worker.jobs.client.AssemblyJob;
@@ -80,7 +80,7 @@ final class DatasetCommand extends BaseCommand {
 
             FlowCutConfig settings = config.load(environment(), confirm ? List.of("assembly.confirm=true") : List.of());
             for (String source : labels) {
-                if (LabelRun.mayBeIn(source)) {
+                if (StoredSummary.mayBeIn(source)) {
                     PendingCorrections.finish(() -> settings, source, this::note);
                 }
             }

@@ -9,7 +9,7 @@ import io.flowcut.activities.label.Planner;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
@@ -17,7 +17,7 @@ import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.jobs.client.LabelJob;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.report.HtmlReport;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -84,7 +84,7 @@ final class DemoCommand extends BaseCommand {
         if (loaded.pipeline().features().byNetwork()) {
             illustrate(Location.of(out), loaded);
         }
-        RunSummary summary = finished.summary();
+        OutputSummary summary = finished.summary();
         String video = summary.videos().iterator().next().videoId();
         TrackEvaluation.Result score = TrackEvaluation.of(
                 folder.masks(), out.resolve(OutputNames.MASKS).resolve(video));
@@ -111,7 +111,7 @@ final class DemoCommand extends BaseCommand {
         try (ModelRuntime runtime = new ModelRuntime(settings.models().open(), "cpu", 0);
                 Storage storage = new Storage(Output.store(settings.storage(), out.toString()))) {
             Networks networks = Networks.of(runtime, Architectures.TRAINABLE, storage.files());
-            RunManifest run = RunManifest.beside(storage.files(), folder).orElseThrow();
+            OutputManifest run = OutputManifest.beside(storage.files(), folder).orElseThrow();
             VideoResult video = new Outcomes(storage.artifacts())
                     .labelled(run.found())
                     .iterator()

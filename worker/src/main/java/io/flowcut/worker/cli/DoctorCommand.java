@@ -18,7 +18,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.observability.GpuMetrics;
 import io.flowcut.worker.report.BuildInfo;
-import io.flowcut.worker.report.RunSummary.Versions;
+import io.flowcut.worker.report.OutputSummary.Versions;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.TemporalConnection;
 import io.flowcut.workflows.error.FlowCutException;

@@ -12,7 +12,7 @@ import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.formats.export.PolygonLoss;
 import io.flowcut.activities.formats.export.TableOptions;
 import io.flowcut.activities.objects.Outline;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.training.input.AssembledLabels;
 import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -215,7 +215,7 @@ final class ExportCommand extends BaseCommand {
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);
         ExportSource opened = ExportSource.open(files, source, split.name(), work);
         DatasetPart dataset = opened.dataset();
-        Optional<LabelRun> run = opened.run();
+        Optional<StoredSummary> run = opened.run();
         narrow(dataset, source, waiting);
         TableOptions measured =
                 format == ExportFormat.table ? table.with(arenas(files, folder, run.isPresent())) : table;
@@ -229,7 +229,7 @@ final class ExportCommand extends BaseCommand {
             export.images().with(images -> leaveOut(images.missing(), dataset));
         }
         write(export);
-        opened.earlier()
+        opened.releasedScores()
                 .flatMap(scores -> scores.unknown().stream().findFirst())
                 .filter(name -> format == ExportFormat.table)
                 .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"

@@ -5,7 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.KeptInputs;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.output.Output;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ final class GcCommand extends BaseCommand {
         List<String> unknown = new ArrayList<>(forgotten);
         List<String> runs = new ArrayList<>();
         garbage.manifests().forEach((key, manifest) -> {
-            Optional<String> output = RunManifest.read(key, manifest).map(RunManifest::output);
+            Optional<String> output = OutputManifest.read(key, manifest).map(OutputManifest::output);
             List<String> named = forgotten.stream()
                     .filter(given -> output.map(uri -> isSame(given, uri))
                             .orElseGet(() ->

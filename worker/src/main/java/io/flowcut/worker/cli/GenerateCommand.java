@@ -5,7 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedOutput;
 import io.flowcut.worker.demo.GeneratedVideos;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import java.nio.file.Path;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class GenerateCommand extends BaseCommand {
         require(Location.of(out).path().isPresent(), "--out: " + out + " is not a folder on this machine");
         Path folder = Path.of(out).toAbsolutePath().normalize();
         String dataset = name == null ? Objects.toString(folder.getFileName(), "clips") : name;
-        RunSummary summary =
+        OutputSummary summary =
                 new GeneratedOutput(this::progress).run(generated, folder, dataset, config.load(environment()));
         Counts counts = summary.counts();
         Map<String, Object> json = ImmutableMap.of(

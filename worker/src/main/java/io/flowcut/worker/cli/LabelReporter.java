@@ -9,7 +9,7 @@ import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.worker.jobs.client.LabelJob;
 import io.flowcut.worker.jobs.client.LearningJob;
 import io.flowcut.worker.jobs.client.PreviewJob;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.dataset.ClassCounts;
@@ -28,7 +28,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
 
     /** Says what came out of a run, in words or as JSON; returns the exit code. */
     int report(LabelJob.Labelled finished) {
-        RunSummary summary = finished.summary();
+        OutputSummary summary = finished.summary();
         output.report(terminal, json(summary, finished.report()), () -> print(summary, finished.report()));
         printPage(finished);
         return ExitCode.of(summary.state());
@@ -36,7 +36,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
 
     /** The same for the labels of a model that was learned. */
     int report(LearningJob.Learned learned) {
-        RunSummary summary = learned.summary();
+        OutputSummary summary = learned.summary();
         SelfTrainResult result = learned.result();
         String model = Location.of(result.training().model()).toString();
         Map<String, Object> json = json(summary, learned.report());
@@ -84,7 +84,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
                 : String.format(Locale.ROOT, "%.1f hours", seconds / 3600);
     }
 
-    private static Map<String, Object> json(RunSummary summary, String report) {
+    private static Map<String, Object> json(OutputSummary summary, String report) {
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("state", summary.state());
         result.put("labelledBy", summary.labelledBy());
@@ -107,7 +107,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
         return result;
     }
 
-    void print(RunSummary summary, String report) {
+    void print(OutputSummary summary, String report) {
         Counts counts = summary.counts();
         AppendedVideos appended = summary.appended();
         if (appended != null) {

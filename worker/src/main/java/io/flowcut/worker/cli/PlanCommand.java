@@ -115,7 +115,7 @@ final class PlanCommand extends BaseCommand {
                 frames >= 1 && workers >= 1 && cores >= 1 && price >= 0,
                 "--frames, --workers and --cores must be at least 1, --price at least 0");
         require(!isGiven("--videos") || (videos >= 1 && videos <= frames), "--videos must be from 1 to --frames");
-        printEstimate(MeasuredRun.read(measured));
+        printEstimate(MeasuredJob.read(measured));
     }
 
     /**
@@ -142,7 +142,7 @@ final class PlanCommand extends BaseCommand {
         }
     }
 
-    private void printEstimate(MeasuredRun sample) {
+    private void printEstimate(MeasuredJob sample) {
         long count = isGiven("--videos") ? videos : sample.videosOf(frames);
         if (isGiven("--videos")) {
             checkLength(frames / count);

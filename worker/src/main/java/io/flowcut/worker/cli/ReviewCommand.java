@@ -16,14 +16,14 @@ import io.flowcut.activities.formats.export.DoubtfulTracks;
 import io.flowcut.activities.formats.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.edits.PendingCorrections;
 import io.flowcut.worker.jobs.client.LabelJob;
 import io.flowcut.worker.jobs.ownership.JobOutput;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.review.Learner;
 import io.flowcut.worker.review.PublicUrl;
 import io.flowcut.worker.review.ReviewServer;
@@ -201,7 +201,7 @@ final class ReviewCommand extends BaseCommand {
             }
         }
         LabelJob job = new LabelJob(inputs, output.name()).untracked();
-        RunSummary summary = run(job, settings, out, EmbeddedService::new, new OutputOptions())
+        OutputSummary summary = run(job, settings, out, EmbeddedService::new, new OutputOptions())
                 .summary();
         summary.failures().forEach(failure -> note("skipped " + failure.message()));
     }
@@ -212,7 +212,7 @@ final class ReviewCommand extends BaseCommand {
         PendingCorrections.finish(() -> config.load(environment()), labels, this::note);
 
         LabelledDataset opened = DatasetFinder.open(path);
-        LabelRun run = LabelRun.read(new LabelFiles(DiskFiles.FAST), path.toString());
+        StoredSummary run = StoredSummary.read(new LabelFiles(DiskFiles.FAST), path.toString());
         LabelledDataset dataset = new DatasetPart(opened, run.byId());
         Map<String, List<Integer>> shots =
                 run.videos().stream().collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::shots));

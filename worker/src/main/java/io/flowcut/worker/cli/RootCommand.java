@@ -3,7 +3,7 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.worker.config.Preset;
 import io.flowcut.worker.report.BuildInfo;
-import io.flowcut.worker.report.RunSummary.Versions;
+import io.flowcut.worker.report.OutputSummary.Versions;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.workflows.config.Settings;
 import java.nio.file.Path;

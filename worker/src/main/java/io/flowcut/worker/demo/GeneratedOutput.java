@@ -14,8 +14,8 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.inputs.Preparation;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
-import io.flowcut.worker.output.RunFacts;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.output.SummaryFacts;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
@@ -44,7 +44,7 @@ public record GeneratedOutput(IntConsumer finished) {
     private static final String FRAMES = "frames";
 
     /** @throws FlowCutException of type Storage when the folder holds frames or a run already, or cannot be written */
-    public RunSummary run(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
+    public OutputSummary run(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
         Instant started = Instant.now();
         if (Files.exists(out.resolve(FRAMES)) || Files.exists(out.resolve(OutputNames.SUMMARY))) {
             throw FlowCutException.storage(
@@ -60,7 +60,7 @@ public record GeneratedOutput(IntConsumer finished) {
                                 .write(clips, finished);
                         return assemble(name, config.pipeline(), videos, storage, staging);
                     },
-                    () -> new RunFacts(
+                    () -> new SummaryFacts(
                             name,
                             config,
                             Provenance.of(TRUTH),

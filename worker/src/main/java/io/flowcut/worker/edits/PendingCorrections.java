@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.OutputWriter;
@@ -75,7 +75,7 @@ public final class PendingCorrections {
     private static boolean overlooks(FileSystem files, Location root) {
         WaitingObjects waiting = new WaitingObjects(files, root);
         return waiting.count() > 0
-                && LabelRun.find(files, root).stream()
+                && StoredSummary.find(files, root).stream()
                         .flatMap(run -> run.videos().stream())
                         .anyMatch(video -> !waiting.complete(video.digest(), video.complete())
                                 .equals(video.complete()));

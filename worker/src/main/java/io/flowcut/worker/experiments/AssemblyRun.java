@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
@@ -92,7 +92,7 @@ public record AssemblyRun(Assembled made, long endMillis) implements FinishedRun
         DatasetLogged dataset = new DatasetLogged(name(), result().digest(), out().uri(), columns, profile, "training");
         List<LinkedRun> labels = new ArrayList<>();
         for (JsonNode uri : described.path("labels")) {
-            if (LabelRun.mayBeIn(uri.asText())) {
+            if (StoredSummary.mayBeIn(uri.asText())) {
                 OutputOutbox.lastRun(files, Location.of(uri.asText()), RunTracking.LABELLING)
                         .ifPresent(labels::add);
             }

@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.training.experiments.OutputOutbox;
-import io.flowcut.activities.training.experiments.WorkflowRun;
+import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent;
@@ -67,7 +67,7 @@ public final class JobRun {
     private final FileSystem files;
     private final Location out;
     private final String command;
-    private final Optional<WorkflowRun> workflow;
+    private final Optional<TrackedWorkflow> workflow;
 
     JobRun(
             Tracking tracking,
@@ -75,7 +75,7 @@ public final class JobRun {
             FileSystem files,
             Location out,
             String command,
-            Optional<WorkflowRun> workflow) {
+            Optional<TrackedWorkflow> workflow) {
         this.tracking = tracking;
         this.environment = environment;
         this.files = files;
@@ -259,7 +259,7 @@ public final class JobRun {
             return;
         }
         RunStarted started = outbox.started(key);
-        if (started.parent().isEmpty() && !started.tags().containsKey(WorkflowRun.ID_TAG)) {
+        if (started.parent().isEmpty() && !started.tags().containsKey(TrackedWorkflow.ID_TAG)) {
             outbox.restate(key, started.with(described(started.tags().getOrDefault(OutputOutbox.DESCRIPTION_TAG, ""))));
         }
         outbox.abandon(key, end, cause);

@@ -11,7 +11,7 @@ import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.worker.config.ConfigSchema;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What MLflow is told of a finished labelling job. */
-public record LabellingRun(RunSummary summary, Location out) implements FinishedRun {
+public record LabellingRun(OutputSummary summary, Location out) implements FinishedRun {
     /** So many fit into a description. */
     private static final int MOST_SKIPPED = 5;
 
@@ -82,8 +82,8 @@ public record LabellingRun(RunSummary summary, Location out) implements Finished
     private String description() {
         Counts counts = summary.counts();
         double work = summary.steps().stream()
-                .filter(step -> !step.step().equals(RunSummary.OTHER))
-                .mapToDouble(RunSummary.Step::seconds)
+                .filter(step -> !step.step().equals(OutputSummary.OTHER))
+                .mapToDouble(OutputSummary.Step::seconds)
                 .sum();
         String verdict = "**%s** in %s, for %s of the workers' time%s."
                 .formatted(
@@ -136,7 +136,7 @@ public record LabellingRun(RunSummary summary, Location out) implements Finished
     /** The labelled videos as a dataset. If a trained model made the labels, also its version in the registry and its run. */
     @Override
     public List<TrackingEvent> inputs(FileSystem files) {
-        Iterator<RunSummary.Video> videos = summary.videos().iterator();
+        Iterator<OutputSummary.Video> videos = summary.videos().iterator();
         String source = videos.hasNext() ? videos.next().uri().replaceAll("[^/]+/?$", "") : "";
         Counts counts = summary.counts();
         String profile = "{\"videos\":" + counts.videos() + ",\"frames\":" + counts.frames() + "}";
@@ -165,7 +165,7 @@ public record LabellingRun(RunSummary summary, Location out) implements Finished
         tags.put("flowcut.dataset", summary.name());
         tags.put(OutputOutbox.DIGEST_TAG, summary.digests().dataset());
         tags.put("flowcut.labelledBy", summary.labelledBy());
-        for (RunSummary.Model model : summary.models()) {
+        for (OutputSummary.Model model : summary.models()) {
             String described = String.join(" ", model.name(), model.engine(), model.precision(), model.sha256());
             tags.merge("flowcut.models." + model.step(), described, (one, other) -> one + ", " + other);
         }
@@ -209,7 +209,7 @@ public record LabellingRun(RunSummary summary, Location out) implements Finished
                         summary.gpu().frames(),
                         summary.steps().stream()
                                 .filter(step -> step.step().matches("background|predict"))
-                                .mapToLong(RunSummary.Step::computed)
+                                .mapToLong(OutputSummary.Step::computed)
                                 .max()
                                 .orElse(0)));
         Counts counts = summary.counts();
@@ -230,7 +230,7 @@ public record LabellingRun(RunSummary summary, Location out) implements Finished
                 metrics.put("classes/" + ++number + "-" + name, one.getValue());
             }
         }
-        for (RunSummary.Step step : summary.steps()) {
+        for (OutputSummary.Step step : summary.steps()) {
             metrics.put("steps/" + step.step() + "/seconds", step.seconds());
             metrics.put("steps/" + step.step() + "/computed", step.computed());
             metrics.put("steps/" + step.step() + "/reused", step.reused());

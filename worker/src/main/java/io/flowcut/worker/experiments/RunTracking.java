@@ -10,7 +10,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.training.experiments.OutputOutbox;
-import io.flowcut.activities.training.experiments.WorkflowRun;
+import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
@@ -76,7 +76,7 @@ public final class RunTracking {
      * @param command what its runs are called, such as {@code label}
      * @param workflow empty where no Temporal service keeps the job
      */
-    public JobRun of(FileSystem files, Location out, String command, Optional<WorkflowRun> workflow) {
+    public JobRun of(FileSystem files, Location out, String command, Optional<TrackedWorkflow> workflow) {
         return new JobRun(tracking, environment, files, out, command, workflow);
     }
 

@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.training.experiments.OutputOutbox;
-import io.flowcut.activities.training.experiments.WorkflowRun;
+import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.sampling.CollectionSample;
@@ -59,7 +59,7 @@ public final class SelfTrainingRun {
 
     /** @param environment variables to take the server, its credentials and the experiment from */
     public SelfTrainingRun(
-            Map<String, String> environment, FileSystem files, StagesReached reached, WorkflowRun workflow) {
+            Map<String, String> environment, FileSystem files, StagesReached reached, TrackedWorkflow workflow) {
         tracking = new Tracking(JobContext.appliedTo(environment), new TrackedFiles(environment));
         this.files = files;
         this.reached = reached;

@@ -13,7 +13,7 @@ import io.flowcut.activities.corrections.VisSplice;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -59,7 +59,7 @@ final class EarlierLabels {
         store = output.storage().artifacts();
         root = output.root();
         this.checked = checked;
-        Optional<RunManifest> run =
+        Optional<OutputManifest> run =
                 base.manifest().filter(one -> one.references().size() == 2 && arePublished(one.digest()));
         if (run.isEmpty()) {
             return;

@@ -2,12 +2,12 @@ package io.flowcut.worker.output;
 
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.corrections.EarlierScores;
+import io.flowcut.activities.corrections.ReleasedScores;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param run empty for a dataset that FlowCut has not labelled
  */
-public record ExportSource(DatasetPart dataset, Optional<LabelRun> run, Optional<EarlierScores> earlier) {
+public record ExportSource(DatasetPart dataset, Optional<StoredSummary> run, Optional<ReleasedScores> releasedScores) {
     /** The folder that some labels lie in. */
     public static Location folder(Location source) {
         return source.path()
@@ -30,19 +30,20 @@ public record ExportSource(DatasetPart dataset, Optional<LabelRun> run, Optional
     /** @param work takes copies of labels that lie in S3 */
     public static ExportSource open(FileSystem files, Location source, Optional<String> split, Path work) {
         Location folder = folder(source);
-        Optional<LabelRun> run;
+        Optional<StoredSummary> run;
         LabelledDataset whole;
         if (source.path().isPresent()) {
             Path path = source.path().get();
-            run = DatasetFinder.isLabels(path) ? folder.path().flatMap(LabelRun::in) : Optional.empty();
+            run = DatasetFinder.isLabels(path) ? folder.path().flatMap(StoredSummary::in) : Optional.empty();
             whole = DatasetFinder.open(path, split);
         } else {
-            run = Optional.of(LabelRun.read(new LabelFiles(files), folder.uri()));
+            run = Optional.of(StoredSummary.read(new LabelFiles(files), folder.uri()));
             whole = DatasetFinder.openOutput(files, folder, work);
         }
-        DatasetPart dataset = new DatasetPart(whole, run.map(LabelRun::byId).orElse(Map.of()));
-        Optional<EarlierScores> earlier = run.map(one -> new EarlierScores(files, folder, one));
-        earlier.ifPresent(dataset::scoreEarlierMasks);
-        return new ExportSource(dataset, run, earlier);
+        DatasetPart dataset =
+                new DatasetPart(whole, run.map(StoredSummary::byId).orElse(Map.of()));
+        Optional<ReleasedScores> releasedScores = run.map(one -> new ReleasedScores(files, folder, one));
+        releasedScores.ifPresent(dataset::scoreEarlierMasks);
+        return new ExportSource(dataset, run, releasedScores);
     }
 }

@@ -12,7 +12,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.output.GcRoots;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
@@ -218,7 +218,7 @@ public final class Output {
         files.list(root.resolve(OutputNames.STAGING), entry -> left.add(entry.location()));
         left.removeIf(folder -> !StagingFolder.isOfAJob(folder));
         if (!left.isEmpty()
-                || RunManifest.beside(files, root)
+                || OutputManifest.beside(files, root)
                         .filter(new GcRoots(storage.artifacts())::lagBehind)
                         .isPresent()) {
             try (OutputWriter writer = writeAsOwner(StepProgress.UNSHOWN)) {

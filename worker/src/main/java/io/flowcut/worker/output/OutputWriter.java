@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.output.GcRoots;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class OutputWriter implements AutoCloseable {
      * @param manifest empty where the store does not know what the labels were made from
      * @param ownFiles as in {@link Commit}, without the manifest
      */
-    record Next(Staging staging, Commit.Masks masks, Optional<RunManifest> manifest, Map<String, String> ownFiles) {}
+    record Next(Staging staging, Commit.Masks masks, Optional<OutputManifest> manifest, Map<String, String> ownFiles) {}
 
     private OutputWriter(Output output, Journal journal, StepProgress progress, Runnable unlock) {
         this.output = output;
@@ -137,7 +137,7 @@ public final class OutputWriter implements AutoCloseable {
         Map<String, String> ownFiles = new TreeMap<>(next.ownFiles());
         next.manifest().ifPresent(manifest -> ownFiles.put(OutputNames.RUN, Json.text(manifest)));
         // The manifest of a copy is that of its original, whose root must stay.
-        Optional<RunManifest> own = next.manifest().filter(manifest -> manifest.isOf(root));
+        Optional<OutputManifest> own = next.manifest().filter(manifest -> manifest.isOf(root));
         own.ifPresent(manifest -> roots.keepCommitted(manifest, base.manifest()));
         Commit commit = new Commit(
                 next.staging().place().name(),
@@ -161,7 +161,7 @@ public final class OutputWriter implements AutoCloseable {
 
     /** Moves the root of the garbage collection to the published labels, where their writer could not. */
     void moveRoot() {
-        RunManifest.beside(files, root)
+        OutputManifest.beside(files, root)
                 .filter(published -> published.isOf(root))
                 .ifPresent(roots::moveTo);
     }
@@ -179,7 +179,7 @@ public final class OutputWriter implements AutoCloseable {
     public void recordCorrections(OutputSnapshot present) {
         if (present.writtenWith().isEmpty() && !present.lacksCorrections() && present.isCurrent()) {
             present.manifest().ifPresent(manifest -> {
-                RunManifest recorded = manifest.withLabels(present.digest(), manifest.references())
+                OutputManifest recorded = manifest.withLabels(present.digest(), manifest.references())
                         .withCorrections(CorrectionState.read(files, root).files());
                 files.write(root.resolve(OutputNames.RUN), out -> out.write(recorded.json()));
             });

@@ -15,15 +15,15 @@ import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.JobAssembly;
 import io.flowcut.activities.output.FrameNames;
-import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.worker.config.FlowCutConfig;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -81,7 +81,8 @@ public final class Publication {
      *
      * @return run.json with its first video alone
      */
-    public static RunSummary ofJob(StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
+    public static OutputSummary ofJob(
+            StagedLabels labels, Storage storage, FlowCutConfig config, StepProgress progress) {
         PUBLISHING.put(labels.opened().request().output(), true);
         Output output = new Output(config, labels.opened().output(), storage);
         try (OutputWriter writer = output.writeAsOwner(progress)) {
@@ -102,7 +103,7 @@ public final class Publication {
                         .resolve(Location.of(request.output()).name()));
     }
 
-    private RunSummary publishStaged() {
+    private OutputSummary publishStaged() {
         OutputSnapshot base = writer.snapshot();
         Staging staging = staging();
         Optional<StagedAssembly> assembly = StagedAssembly.find(files, staging.place());
@@ -153,9 +154,9 @@ public final class Publication {
     }
 
     /** Finishes by the journal of release 0.7.0, whose files may be moved in part. The result is empty where its job had not changed anything yet. */
-    Optional<RunSummary> finishReleased() {
+    Optional<OutputSummary> finishReleased() {
         OutputSnapshot base = writer.snapshot();
-        if (LabelRun.find(files, root)
+        if (StoredSummary.find(files, root)
                 .filter(run -> !run.digests().dataset().equals(labels.result().digest()))
                 .isPresent()) {
             return Optional.empty();
@@ -164,7 +165,7 @@ public final class Publication {
         return Optional.of(publish(base, staging, StagedAssembly.find(files, staging.place())));
     }
 
-    private RunSummary publish(OutputSnapshot base, Staging staging, Optional<StagedAssembly> assembly) {
+    private OutputSummary publish(OutputSnapshot base, Staging staging, Optional<StagedAssembly> assembly) {
         LabelDigests digests = staging.digests(writer.progress());
         // An older worker may have assembled them after a newer one.
         Optional<StagedAssembly> staged =
@@ -174,12 +175,12 @@ public final class Publication {
                         one.with(one.outcomes(), one.digest(), labels.result().stats(), one.classes()))
                 .orElse(labels.result());
         requireResult(digests, result);
-        RunManifest manifest = staged.map(StagedAssembly::manifest)
+        OutputManifest manifest = staged.map(StagedAssembly::manifest)
                 .or(() -> manifestInStore(result))
                 .orElseThrow(() -> FlowCutException.lost(root, "the store does not know the labels of the job", null));
         List<Warning> ofArena = new KeptArena(files, root)
                 .stage(request.config(), new Outcomes(store).labelled(result.outcomes()), staging);
-        RunFacts facts = RunFacts.ofJob(labels.opened(), output, Instant.now());
+        SummaryFacts facts = SummaryFacts.ofJob(labels.opened(), output, Instant.now());
         SummaryWriter.Labels next = new SummaryWriter.Labels(
                 result, Optional.of(manifest.with(manifest.changes().with(ofArena))), digests);
         return commit(writer, base, staging, next, facts, marks(), SummaryWriter.Report.WRITTEN);
@@ -194,11 +195,12 @@ public final class Publication {
     }
 
     /** Workers up to 0.7.0 leave the manifest of the labels that they have assembled only in the store, and the first ones without a digest. */
-    private Optional<RunManifest> manifestInStore(DatasetResult result) {
-        Predicate<RunManifest> wroteThem = run -> run.digest().isEmpty()
+    private Optional<OutputManifest> manifestInStore(DatasetResult result) {
+        Predicate<OutputManifest> wroteThem = run -> run.digest().isEmpty()
                 ? run.corrected().sha256().equals(result.outcomes().sha256())
                 : run.digest().equals(result.digest());
-        return RunManifest.search(store, root, wroteThem).map(run -> run.withLabels(result.digest(), run.references()));
+        return OutputManifest.search(store, root, wroteThem)
+                .map(run -> run.withLabels(result.digest(), run.references()));
     }
 
     /** The files that say whose the folder is from now on. */
@@ -224,7 +226,7 @@ public final class Publication {
      *
      * @param ended when the job has ended
      */
-    public static RunSummary inPlace(Output output, StagedLabels labels, Instant ended, StepProgress progress) {
+    public static OutputSummary inPlace(Output output, StagedLabels labels, Instant ended, StepProgress progress) {
         try (OutputWriter writer = output.writeAsOwner(progress)) {
             return new Publication(writer, labels).describe(writer.stage(), labels.result(), Optional.empty(), ended);
         }
@@ -235,9 +237,10 @@ public final class Publication {
      *
      * @throws FlowCutException of type BadInput when that folder holds the labels of a later job
      */
-    public static RunSummary copy(Output from, Output to, StagedLabels labels, Instant ended, StepProgress progress) {
+    public static OutputSummary copy(
+            Output from, Output to, StagedLabels labels, Instant ended, StepProgress progress) {
         OutputSnapshot source = from.snapshot();
-        Optional<LabelRun> summary = source.findSummary();
+        Optional<StoredSummary> summary = source.findSummary();
         boolean own = summary.filter(
                         run -> areOf(labels, run.startedAt(), run.digests().dataset()))
                 .isPresent();
@@ -247,11 +250,12 @@ public final class Publication {
                         .isPresent()) {
             throw FlowCutException.badInput(from.root(), "holds the labels of a later job");
         }
-        Optional<RunManifest> manifest =
+        Optional<OutputManifest> manifest =
                 source.manifest().filter(run -> own && run.digest().equals(source.digest()));
         DatasetResult result = manifest.filter(
                         run -> !run.digest().equals(labels.result().digest()))
-                .map(run -> DatasetAssembly.describe(from.storage().artifacts(), run, summary.map(LabelRun::classes)))
+                .map(run ->
+                        DatasetAssembly.describe(from.storage().artifacts(), run, summary.map(StoredSummary::classes)))
                 .orElse(labels.result());
         try (OutputWriter writer = to.writeAsOwner(progress)) {
             Staging staging = writer.stage();
@@ -260,13 +264,15 @@ public final class Publication {
         }
     }
 
-    private RunSummary describe(Staging staging, DatasetResult result, Optional<RunManifest> known, Instant ended) {
+    private OutputSummary describe(
+            Staging staging, DatasetResult result, Optional<OutputManifest> known, Instant ended) {
         OutputSnapshot base = writer.snapshot();
         LabelDigests digests = staging.digests(writer.progress());
         requireResult(digests, result);
         // A copy has no files of corrections, and must not be taken for labels whose corrections were deleted.
-        Optional<RunManifest> manifest = known.or(() -> manifestInStore(result)).map(run -> run.withCorrections(null));
-        RunFacts facts = RunFacts.ofJob(labels.opened(), output, ended);
+        Optional<OutputManifest> manifest =
+                known.or(() -> manifestInStore(result)).map(run -> run.withCorrections(null));
+        SummaryFacts facts = SummaryFacts.ofJob(labels.opened(), output, ended);
         return commit(
                 writer,
                 base,
@@ -278,8 +284,8 @@ public final class Publication {
     }
 
     /** Publishes labels that this process writes at once, without a report. */
-    public static RunSummary ofGenerated(
-            Output output, Function<String, DatasetAssembly.Assembled> writeTo, Supplier<RunFacts> facts) {
+    public static OutputSummary ofGenerated(
+            Output output, Function<String, DatasetAssembly.Assembled> writeTo, Supplier<SummaryFacts> facts) {
         try (OutputWriter writer = output.write(Duration.ZERO)) {
             OutputSnapshot base = writer.snapshot();
             Staging staging = writer.stage();
@@ -290,12 +296,12 @@ public final class Publication {
         }
     }
 
-    private static RunSummary commit(
+    private static OutputSummary commit(
             OutputWriter writer,
             OutputSnapshot base,
             Staging staging,
             SummaryWriter.Labels next,
-            RunFacts facts,
+            SummaryFacts facts,
             Map<String, String> marks,
             SummaryWriter.Report report) {
         Storage storage = writer.output().storage();
@@ -303,7 +309,7 @@ public final class Publication {
                 new Outcomes(storage.artifacts()).labelled(next.result().outcomes());
         Commit.Masks masks = masks(storage.files(), base, staging, videos);
         staging.requireMasks(videos, masks, writer.progress());
-        RunSummary summary = new SummaryWriter(writer, base, facts, next).stage(staging, report);
+        OutputSummary summary = new SummaryWriter(writer, base, facts, next).stage(staging, report);
         writer.commit(base, new OutputWriter.Next(staging, masks, next.manifest(), marks));
         return summary;
     }

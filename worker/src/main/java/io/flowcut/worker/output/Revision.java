@@ -18,7 +18,7 @@ import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.KeptInputs;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -120,7 +120,7 @@ public final class Revision {
 
     /** @param around is given the step that replaces the published labels, and runs it */
     public void commit(Consumer<Runnable> around) {
-        RunFacts facts = RunFacts.of(output, base);
+        SummaryFacts facts = SummaryFacts.of(output, base);
         // It is read first, so that an edit which is saved meanwhile counts as missing, and the next revision writes
         // it.
         CorrectionState corrections = CorrectionState.read(files, output.root());
@@ -136,7 +136,7 @@ public final class Revision {
         videos.forEach(video -> outdated.remove(video.videoId()));
         Commit.Masks masks = Commit.Masks.ofVideos(withNewMasks, outdated);
         staging.requireMasks(videos, masks, writer.progress());
-        Optional<RunManifest> manifest = Optional.of(
+        Optional<OutputManifest> manifest = Optional.of(
                 assembled.manifest().withCorrections(corrections.after(checked).files()));
         new SummaryWriter(
                         writer,
@@ -174,7 +174,7 @@ public final class Revision {
 
     /** Returns the ids of the videos whose PNGs were staged. */
     private List<String> stageMasks(
-            Staging staging, RunFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
+            Staging staging, SummaryFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
         Location root = output.root();
         // In S3, to fetch a mask takes longer than to compress it.
         Function<String, Optional<byte[]>> earlierMask =
@@ -193,13 +193,13 @@ public final class Revision {
     }
 
     private DatasetAssembly.Assembled assemble(
-            Staging staging, RunFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
+            Staging staging, SummaryFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
         PipelineConfig pipeline = facts.config().pipeline();
         AssembleRequest request = new AssembleRequest(
                 facts.name(), found, pipeline, staging.place().uri());
         OutputFolder folder = new OutputFolder(files, request.output());
         CollectionChanges changes = base.manifest()
-                .map(RunManifest::changes)
+                .map(OutputManifest::changes)
                 .orElse(CollectionChanges.NONE)
                 .afterRemoving(removedVideos);
         ClassNumbers numbers = new ClassNumbers(

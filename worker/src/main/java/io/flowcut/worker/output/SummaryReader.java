@@ -11,7 +11,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.DoubtRanking;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -30,7 +30,7 @@ public final class SummaryReader {
     private SummaryReader() {}
 
     /** @return empty where the folder has none */
-    public static Optional<RunSummary> read(FileSystem files, Location folder) {
+    public static Optional<OutputSummary> read(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.SUMMARY);
         return files.open(file).map(opened -> {
             try (InputStream in = opened;
@@ -41,7 +41,7 @@ public final class SummaryReader {
                     boolean list = parser.nextToken() == JsonToken.START_ARRAY;
                     summary.set(field, list && field.equals("videos") ? first(parser) : parser.readValueAsTree());
                 }
-                return Json.COMPACT.treeToValue(summary, RunSummary.class);
+                return Json.COMPACT.treeToValue(summary, OutputSummary.class);
             } catch (IOException e) {
                 throw FlowCutException.badInput(file, "not that of flowcut label: " + e.getMessage());
             }
@@ -54,15 +54,16 @@ public final class SummaryReader {
      * @param present the run.json of the last job
      * @param result what the job has answered
      */
-    public static RunSummary ofEarlierJob(RunSummary present, StagedLabels labels, LabelResult result, Instant ended) {
-        RunFacts job = RunFacts.ofJob(labels.opened(), FlowCutConfig.DEFAULT, List.of(), ended);
-        List<RunSummary.Step> steps = SummaryWriter.steps(labels.result().stats());
+    public static OutputSummary ofEarlierJob(
+            OutputSummary present, StagedLabels labels, LabelResult result, Instant ended) {
+        SummaryFacts job = SummaryFacts.ofJob(labels.opened(), FlowCutConfig.DEFAULT, List.of(), ended);
+        List<OutputSummary.Step> steps = SummaryWriter.steps(labels.result().stats());
         double seconds = Duration.between(job.started(), ended).toMillis() / 1e3;
         long frames = steps.stream()
                 .mapToLong(step -> step.computed() + step.reused())
                 .max()
                 .orElse(0);
-        return new RunSummary(
+        return new OutputSummary(
                 present.formatVersion(),
                 job.name(),
                 result.state(),
@@ -77,7 +78,7 @@ public final class SummaryReader {
                 /* prompts= */ null,
                 job.promptsPath(),
                 /* estimate= */ null,
-                new RunSummary.Digests("", "", "", labels.result().digest()),
+                new OutputSummary.Digests("", "", "", labels.result().digest()),
                 List.of(),
                 steps,
                 GpuUse.of(labels.result().stats(), job.config().pipeline()),

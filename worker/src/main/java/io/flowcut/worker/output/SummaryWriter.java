@@ -24,10 +24,10 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Estimate;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.RecordedOrigin;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
@@ -37,12 +37,12 @@ import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.BuildInfo;
 import io.flowcut.worker.report.HtmlReport;
+import io.flowcut.worker.report.OutputSummary;
+import io.flowcut.worker.report.OutputSummary.Digests;
+import io.flowcut.worker.report.OutputSummary.Model;
+import io.flowcut.worker.report.OutputSummary.Step;
+import io.flowcut.worker.report.OutputSummary.Video;
 import io.flowcut.worker.report.ReportedVideos;
-import io.flowcut.worker.report.RunSummary;
-import io.flowcut.worker.report.RunSummary.Digests;
-import io.flowcut.worker.report.RunSummary.Model;
-import io.flowcut.worker.report.RunSummary.Step;
-import io.flowcut.worker.report.RunSummary.Video;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
@@ -81,7 +81,7 @@ final class SummaryWriter {
 
     private final Output output;
     private final StepProgress progress;
-    private final RunFacts facts;
+    private final SummaryFacts facts;
     private final Labels labels;
     private final FlowCutConfig config;
     private final Storage storage;
@@ -91,7 +91,7 @@ final class SummaryWriter {
     private final Set<String> onTheirOwnSide;
 
     /** @param manifest empty where the store does not know what the labels were made from */
-    record Labels(DatasetResult result, Optional<RunManifest> manifest, LabelDigests digests) {}
+    record Labels(DatasetResult result, Optional<OutputManifest> manifest, LabelDigests digests) {}
 
     /** What becomes of the report when the labels change. */
     enum Report {
@@ -100,7 +100,7 @@ final class SummaryWriter {
     }
 
     /** @param base the version before */
-    SummaryWriter(OutputWriter writer, OutputSnapshot base, RunFacts facts, Labels labels) {
+    SummaryWriter(OutputWriter writer, OutputSnapshot base, SummaryFacts facts, Labels labels) {
         onTheirOwnSide = base.findSummary().stream()
                 .flatMap(run -> run.videos().stream())
                 .filter(video -> !video.sharesSide())
@@ -116,8 +116,8 @@ final class SummaryWriter {
     }
 
     /** Writes the files to a staging folder, and returns run.json with its first video alone. */
-    RunSummary stage(Staging staging, Report report) {
-        RunSummary summary = build(labels.result(), facts.started(), facts.ended());
+    OutputSummary stage(Staging staging, Report report) {
+        OutputSummary summary = build(labels.result(), facts.started(), facts.ended());
         if (report == Report.WRITTEN) {
             stageReport(staging.place(), summary);
         }
@@ -129,7 +129,7 @@ final class SummaryWriter {
         return summary.listing(1);
     }
 
-    private void stageReport(Location staging, RunSummary summary) {
+    private void stageReport(Location staging, OutputSummary summary) {
         ArtifactStore store = storage.artifacts();
         ArtifactRef outcomes = labels.result().outcomes();
         CheckedTracks checked = new CheckedTracks(storage.files(), folder.uri(), store, outcomes);
@@ -153,14 +153,14 @@ final class SummaryWriter {
         }
     }
 
-    private RunSummary build(DatasetResult result, Instant started, Instant ended) {
+    private OutputSummary build(DatasetResult result, Instant started, Instant ended) {
         ArtifactStore store = storage.artifacts();
         CompleteFrames complete = new CompleteFrames(storage.files(), folder, store);
         WaitingObjects waiting = new WaitingObjects(storage.files(), folder);
         Iterable<VideoResult> labelled = new Outcomes(store).labelled(result.outcomes());
         double seconds = Duration.between(started, ended).toMillis() / 1e3;
-        Optional<RunManifest> run = labels.manifest();
-        CollectionChanges changes = run.map(RunManifest::changes).orElse(CollectionChanges.NONE);
+        Optional<OutputManifest> run = labels.manifest();
+        CollectionChanges changes = run.map(OutputManifest::changes).orElse(CollectionChanges.NONE);
         String startedAt = started.truncatedTo(ChronoUnit.SECONDS).toString();
         BiFunction<VideoResult, Coverage, List<FrameRange>> completeFrames = (video, seen) -> waiting.complete(
                 video.info().digest(), FrameRanges.with(complete.of(video.info(), seen), givenCompletely(video)));
@@ -178,8 +178,8 @@ final class SummaryWriter {
         int failed = result.failedVideos();
         Counts counts = new Counts(
                 result.videos() - failed, failed, result.frames(), result.masks(), result.tracks(), result.segments());
-        return new RunSummary(
-                RunSummary.FORMAT_VERSION,
+        return new OutputSummary(
+                OutputSummary.FORMAT_VERSION,
                 facts.name(),
                 failed == 0 ? "done" : "doneWithSkippedVideos",
                 (prompted ? methods.withPrompts() : methods).toString(),
@@ -243,7 +243,7 @@ final class SummaryWriter {
     }
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
-    private Optional<Estimate> estimate(RunManifest run) {
+    private Optional<Estimate> estimate(OutputManifest run) {
         return Sample.read(storage.files(), folder, new Outcomes(storage.artifacts()).labelled(run.found()))
                 .flatMap(Sample::estimate);
     }
@@ -252,7 +252,7 @@ final class SummaryWriter {
     private List<Warning> warnings(DatasetResult result, CollectionChanges changes, VideoDetails details) {
         List<Warning> warnings = new ArrayList<>(changes.warningDetails());
         warnings.addAll(
-                labels.manifest().map(RunManifest::warnings).orElseGet(() -> WarningTexts.read(result.warnings())));
+                labels.manifest().map(OutputManifest::warnings).orElseGet(() -> WarningTexts.read(result.warnings())));
         // Fewer masks than that cannot be in half of the frames. Those in which nothing moves are expected to have
         // none.
         if (!config.pipeline().method().labelsGivenFramesAlone()
@@ -343,7 +343,7 @@ final class SummaryWriter {
      */
     private static List<Step> withRest(List<Step> steps, double seconds) {
         double rest = seconds - steps.stream().mapToDouble(Step::seconds).sum();
-        return Stream.concat(steps.stream(), Stream.of(new Step(RunSummary.OTHER, 0, 0, Math.max(0, rest))))
+        return Stream.concat(steps.stream(), Stream.of(new Step(OutputSummary.OTHER, 0, 0, Math.max(0, rest))))
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.flowcut.worker.report;
 
-import io.flowcut.worker.report.RunSummary.Versions;
+import io.flowcut.worker.report.OutputSummary.Versions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

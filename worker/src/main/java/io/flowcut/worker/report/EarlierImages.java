@@ -21,13 +21,13 @@ final class EarlierImages {
 
     private record Data(Summary summary, List<Video> videos) {}
 
-    private record Summary(String startedAt, RunSummary.Digests digests) {}
+    private record Summary(String startedAt, OutputSummary.Digests digests) {}
 
     private record Video(String id, List<Frame> frames) {}
 
     private record Frame(int index, String image) {}
 
-    EarlierImages(Path page, RunSummary run) {
+    EarlierImages(Path page, OutputSummary run) {
         if (!Files.isRegularFile(page)) {
             return;
         }

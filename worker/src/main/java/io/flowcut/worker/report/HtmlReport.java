@@ -84,7 +84,7 @@ public record HtmlReport(
      * @throws FlowCutException of type Storage when the page cannot be written
      */
     public Path write(
-            Path out, Optional<Path> labels, RunSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
+            Path out, Optional<Path> labels, OutputSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
         Path page = out.resolve(OutputNames.REPORT);
         EarlierImages earlier = new EarlierImages(labels.orElse(out).resolve(OutputNames.REPORT), summary);
         DiskFiles.FAST.write(Location.of(page), file -> {
@@ -117,7 +117,7 @@ public record HtmlReport(
             JsonGenerator out,
             Optional<Path> labels,
             EarlierImages earlier,
-            RunSummary summary,
+            OutputSummary summary,
             Iterable<VideoResult> videos,
             ArtifactStore store)
             throws IOException {
@@ -185,7 +185,7 @@ public record HtmlReport(
         return shown;
     }
 
-    private static List<String> notes(RunSummary summary, int shown, boolean unlisted, List<String> missing) {
+    private static List<String> notes(OutputSummary summary, int shown, boolean unlisted, List<String> missing) {
         int videos = summary.counts().videos();
         List<String> notes = new ArrayList<>();
         if (!missing.isEmpty()) {

@@ -3,8 +3,8 @@ package io.flowcut.worker.request;
 import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
-import io.flowcut.activities.training.experiments.WorkflowRun;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.JobRun;
 import io.flowcut.worker.experiments.RunTracking;
@@ -78,7 +78,7 @@ record CurrentJob(FlowCutConfig worker, Storage storage, RunTracking tracking) {
     /** The MLflow run of the job. */
     JobRun run(JobKind kind, Location folder) {
         boolean durable = !EmbeddedService.serves(Activity.getExecutionContext().getWorkflowClient());
-        Optional<WorkflowRun> workflow =
+        Optional<TrackedWorkflow> workflow =
                 Optional.of(TrackingActivitiesImpl.currentWorkflow()).filter(any -> durable);
         return tracking.of(storage.files(), folder, kind.verb, workflow);
     }
@@ -87,7 +87,7 @@ record CurrentJob(FlowCutConfig worker, Storage storage, RunTracking tracking) {
     void finish(Location folder) {
         WorkflowClient client = Activity.getExecutionContext().getWorkflowClient();
         if (!EmbeddedService.serves(client)) {
-            WorkflowRun run = TrackingActivitiesImpl.currentWorkflow();
+            TrackedWorkflow run = TrackingActivitiesImpl.currentWorkflow();
             new Executions(client)
                     .find(run.id(), run.runId())
                     .flatMap(job -> Claim.ofJob(storage.files(), folder, Executions.firstRun(job)))

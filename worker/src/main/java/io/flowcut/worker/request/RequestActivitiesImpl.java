@@ -23,7 +23,7 @@ import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.service.ServiceSetup;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
@@ -134,7 +134,7 @@ final class RequestActivitiesImpl implements RequestActivities {
         return ActivityBoundary.call(progress -> {
             // The earlier labels are replaced file by file.
             progress.ignoreCancellation();
-            RunSummary summary = Publication.ofJob(staged, storage, worker, progress);
+            OutputSummary summary = Publication.ofJob(staged, storage, worker, progress);
             Location folder = new Output(worker, staged.opened().output(), storage).root();
             List<String> warnings = new ArrayList<>(summary.briefWarnings());
             if (!staged.opened().untracked()) {

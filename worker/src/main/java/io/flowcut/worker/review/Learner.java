@@ -7,7 +7,7 @@ import io.flowcut.worker.jobs.client.JobListener;
 import io.flowcut.worker.jobs.client.LearningJob;
 import io.flowcut.worker.jobs.opening.InheritedSettings;
 import io.flowcut.worker.jobs.status.JobStatus;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.worker.service.Pipeline;
@@ -120,7 +120,7 @@ public final class Learner extends BackgroundTask implements JobListener {
         }
     }
 
-    private static Status done(RunSummary labels) {
+    private static Status done(OutputSummary labels) {
         String videos = Markdown.count(labels.counts().videos(), "video");
         String tracks = Markdown.count(labels.counts().tracks(), "track");
         return Status.of(State.DONE, "The model has labelled " + videos + ", with " + tracks + ".");

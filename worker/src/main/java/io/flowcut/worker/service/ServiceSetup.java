@@ -2,7 +2,7 @@ package io.flowcut.worker.service;
 
 import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.report.BuildInfo;
-import io.flowcut.worker.report.RunSummary.Versions;
+import io.flowcut.worker.report.OutputSummary.Versions;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;

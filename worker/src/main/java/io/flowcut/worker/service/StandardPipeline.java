@@ -41,7 +41,7 @@ import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelsConfig;
 import io.flowcut.worker.report.BuildInfo;
-import io.flowcut.worker.report.RunSummary.Versions;
+import io.flowcut.worker.report.OutputSummary.Versions;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ClassesConfig;

@@ -19,7 +19,7 @@ import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.report.DoubtRanking;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.Settings;
@@ -35,12 +35,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 public class RunTrackingTest {
     private static final String DIGEST = "0".repeat(64);
-    public static final RunSummary SUMMARY = new RunSummary(
-            RunSummary.FORMAT_VERSION,
+    public static final OutputSummary SUMMARY = new OutputSummary(
+            OutputSummary.FORMAT_VERSION,
             "my videos",
             "done",
             "motion",
-            new RunSummary.Versions("0.1.0", "abc", "17", "4.13.0", "1.38.0"),
+            new OutputSummary.Versions("0.1.0", "abc", "17", "4.13.0", "1.38.0"),
             "2026-11-24T00:00:00Z",
             12.5,
             3.2,
@@ -50,9 +50,9 @@ public class RunTrackingTest {
             null,
             null,
             null,
-            new RunSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
-            List.of(new RunSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
-            List.of(new RunSummary.Step("flow", 40, 0, 3.5)),
+            new OutputSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
+            List.of(new OutputSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
+            List.of(new OutputSummary.Step("flow", 40, 0, 3.5)),
             new GpuUse(3.5, 40, 8),
             List.of(),
             null,
@@ -66,7 +66,7 @@ public class RunTrackingTest {
     @TempDir
     Path out;
 
-    public static Optional<String> finish(RunTracking tracking, Path out, RunSummary summary) {
+    public static Optional<String> finish(RunTracking tracking, Path out, OutputSummary summary) {
         return tracking.of(DiskFiles.FAST, Location.of(out), JobRun.LABELLING, Optional.empty())
                 .finished(new LabellingRun(summary, Location.of(out)));
     }
@@ -119,7 +119,8 @@ public class RunTrackingTest {
     @Test
     void doubtsAreCountedByCauseAndTheWorstAreNamedInATag() {
         Doubt doubt = new Doubt("noTracks", List.of(new FrameRange(0, 40)), 1, "no object was found", "Try this");
-        RunSummary doubted = Settings.with(SUMMARY, Map.of("doubts", DoubtRanking.NONE.with("walk", List.of(doubt))));
+        OutputSummary doubted =
+                Settings.with(SUMMARY, Map.of("doubts", DoubtRanking.NONE.with("walk", List.of(doubt))));
         finish(new RunTracking(Map.of()), out, doubted);
         Outbox outbox = new Outbox(out.resolve(OutputNames.TRACKING));
         List<Outbox.Entry> events = outbox.pending(outbox.runs().get(0));

@@ -15,9 +15,9 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
-import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -133,7 +133,7 @@ class LargeResultTest {
                     new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result);
             measure("publishing and the report", () -> Publication.ofJob(labels, storage, config, done -> {}));
             assertThat(result.masks()).isEqualTo(2L * VIDEOS);
-            assertThat(measure("reading run.json", () -> LabelRun.find(storage.files(), Location.of(out))))
+            assertThat(measure("reading run.json", () -> StoredSummary.find(storage.files(), Location.of(out))))
                     .hasValueSatisfying(read -> assertThat(read.videos()).hasSize(VIDEOS));
         }
 

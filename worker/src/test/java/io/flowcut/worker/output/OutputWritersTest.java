@@ -15,13 +15,13 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.output.AppendedVideos;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.StagedAssembly;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.edits.VideoRemoval;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import java.io.IOException;
@@ -209,7 +209,7 @@ class OutputWritersTest {
         give("cam.2", 3);
         give("cam.1", 4);
 
-        RunSummary summary = jobs.append(give("cam", 5));
+        OutputSummary summary = jobs.append(give("cam", 5));
 
         assertThat(summary.appended()).isEqualTo(new AppendedVideos(2, 0, 3));
         assertThat(jobs.output().snapshot().summary().byId())

@@ -25,9 +25,9 @@ import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.testing.Activities;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.run.ModelPublisher;
@@ -213,7 +213,7 @@ class PublishingFaultsTest {
         Map<String, byte[]> before = files();
         Publication.ofJob(labels, storage, CONFIG, done -> {});
         Map<String, String> appended = published(files());
-        assertThat(LabelRun.find(direct, out).orElseThrow().videos()).hasSize(3);
+        assertThat(StoredSummary.find(direct, out).orElseThrow().videos()).hasSize(3);
 
         Set<Map<String, String>> left = new HashSet<>();
         boolean killed = true;
@@ -247,7 +247,7 @@ class PublishingFaultsTest {
         StagedLabels labels = stagedForAppending("packed");
         direct.delete(Location.of(labels.opened().request().output()).resolve("assembly.json"));
         Location summary = out.resolve(OutputNames.SUMMARY);
-        String digest = LabelRun.find(direct, out).orElseThrow().digests().dataset();
+        String digest = StoredSummary.find(direct, out).orElseThrow().digests().dataset();
         String edited =
                 new String(direct.read(summary).orElseThrow(), StandardCharsets.UTF_8).replace(digest, "0".repeat(64));
         direct.write(summary, file -> file.write(edited.getBytes(StandardCharsets.UTF_8)));
@@ -533,7 +533,7 @@ class PublishingFaultsTest {
                 .isInstanceOf(StepStoppedException.class);
         Publication.ofJob(labels, storage, CONFIG, done -> {});
 
-        LabelRun run = LabelRun.find(direct, out).orElseThrow();
+        StoredSummary run = StoredSummary.find(direct, out).orElseThrow();
         assertThat(run.videos()).hasSize(2);
         assertThat(run.digests().segments()).isEqualTo(new LabelFiles(direct).digest(out.uri(), OutputNames.SEGMENTS));
     }

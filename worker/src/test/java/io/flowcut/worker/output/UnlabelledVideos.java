@@ -24,7 +24,7 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.inputs.Preparation;
 import io.flowcut.worker.jobs.opening.LabellingOpener;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.MatchingConfig;
@@ -124,11 +124,11 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
                 Optional.empty());
     }
 
-    RunSummary publish(StagedLabels labels) {
+    OutputSummary publish(StagedLabels labels) {
         return Publication.ofJob(labels, storage, config, done -> {});
     }
 
-    RunSummary append(Path inputs) {
+    OutputSummary append(Path inputs) {
         return publish(stage(inputs, true));
     }
 

@@ -110,9 +110,9 @@ class HtmlReportTest {
         return new VideoResult(info, any, ref, any, frames, 1, 0, List.of(), List.of(0, frames / 2), Optional.empty());
     }
 
-    private static RunSummary summary(String name, List<VideoResult> videos) {
-        List<RunSummary.Video> lines = videos.stream()
-                .map(v -> new RunSummary.Video(
+    private static OutputSummary summary(String name, List<VideoResult> videos) {
+        List<OutputSummary.Video> lines = videos.stream()
+                .map(v -> new OutputSummary.Video(
                         v.info().source().videoId(),
                         v.info().source().uri(),
                         v.info().digest(),
@@ -134,12 +134,12 @@ class HtmlReportTest {
                         null))
                 .toList();
         String digest = "0".repeat(64);
-        return new RunSummary(
-                RunSummary.FORMAT_VERSION,
+        return new OutputSummary(
+                OutputSummary.FORMAT_VERSION,
                 name,
                 "doneWithSkippedVideos",
                 "motion",
-                new RunSummary.Versions("0.1.0", "abc", "17", "4.13.0", "1.38.0"),
+                new OutputSummary.Versions("0.1.0", "abc", "17", "4.13.0", "1.38.0"),
                 "2026-11-24T00:00:00Z",
                 12.5,
                 3.2,
@@ -149,9 +149,9 @@ class HtmlReportTest {
                 null,
                 null,
                 null,
-                new RunSummary.Digests(digest, digest, digest, digest),
+                new OutputSummary.Digests(digest, digest, digest, digest),
                 List.of(),
-                List.of(new RunSummary.Step("flow", 40, 0, 3.5), new RunSummary.Step("crf", 30, 10, 7.5)),
+                List.of(new OutputSummary.Step("flow", 40, 0, 3.5), new OutputSummary.Step("crf", 30, 10, 7.5)),
                 GpuUse.NONE,
                 List.of("one oddity"),
                 null,

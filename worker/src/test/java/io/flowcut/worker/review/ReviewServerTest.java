@@ -18,7 +18,7 @@ import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -423,7 +423,7 @@ class ReviewServerTest {
         }
         try (Storage storage = Output.openStorage(config, out.toString())) {
             // Assembling the second video would need its segments.
-            RunManifest run = RunManifest.read("", Files.readAllBytes(out.resolve(OutputNames.RUN)))
+            OutputManifest run = OutputManifest.read("", Files.readAllBytes(out.resolve(OutputNames.RUN)))
                     .orElseThrow();
             VideoResult second = new Outcomes(storage.artifacts())
                     .from(1, run.references().get(1))

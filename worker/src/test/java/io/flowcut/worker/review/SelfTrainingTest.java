@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.flowcut.activities.base.storage.Json;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
@@ -161,8 +161,9 @@ class SelfTrainingTest {
                 "--layout=packed",
                 "--set=training.steps=2");
 
-        assertThat(LabelRun.in(out.resolve("labels")).orElseThrow().byId()).containsOnlyKeys(VIDEO);
-        assertThat(LabelRun.in(out.resolve("predicted")).orElseThrow().byId()).containsOnlyKeys(VIDEO, "copy");
+        assertThat(StoredSummary.in(out.resolve("labels")).orElseThrow().byId()).containsOnlyKeys(VIDEO);
+        assertThat(StoredSummary.in(out.resolve("predicted")).orElseThrow().byId())
+                .containsOnlyKeys(VIDEO, "copy");
         assertThat(printed)
                 .as("two steps teach nothing")
                 .contains("the model fails its check", "neither    copy", "samples these first: copy");

@@ -155,7 +155,7 @@ final class ChunkPass {
     /** Whether the history has room for one more chunk, one more search for missing ones, and the matching. */
     private boolean hasRoom() {
         // Many chunks lie on many hosts, and do not all lose theirs. The same room for each would leave none for work.
-        int each = share.isPresent() ? (int) activities(scope) + 1 : HostRun.MOST_ACTIVITIES;
+        int each = share.isPresent() ? (int) activities(scope) + 1 : HostSteps.MOST_ACTIVITIES;
         return HistoryBudget.allows(HistoryBudget.EVENTS_PER_ACTIVITY * (2 + each * (inWork + 1)));
     }
 

@@ -35,7 +35,7 @@ public interface VideoActivities {
      * @param chunks ascending
      * @param steps the steps of a chunk with their models, without frames
      * @param stages always empty
-     * @param better only for {@link ReleasedRun}
+     * @param better only for {@link ReleasedVideoLabelling}
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ChunksMissing(
@@ -129,7 +129,7 @@ public interface VideoActivities {
      * What was found in a whole video.
      *
      * @param shots the first frame of each shot, ascending
-     * @param promptsToFollow only for {@link ReleasedRun}
+     * @param promptsToFollow only for {@link ReleasedVideoLabelling}
      * @param stages the further stages of the whole video whose results are not stored; they may need a GPU, and this step does not
      * @param proposers those that have work in these shots
      */

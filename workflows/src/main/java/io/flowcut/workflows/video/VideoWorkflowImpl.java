@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 
-/** The life of a video's workflow: how it reports its end, gives way and begins again. {@link VideoRun} does the work. */
+/** The life of a video's workflow: how it reports its end, gives way and begins again. {@link VideoLabelling} does the work. */
 public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWorkflow {
     /** How often a video begins again because stored objects were lost; more of that is a store to be mended. */
     private static final int MOST_RESTARTS = 10;
 
     private static final Logger LOG = Workflow.getLogger(VideoWorkflowImpl.class);
 
-    private Optional<VideoRun> run = Optional.empty();
+    private Optional<VideoLabelling> run = Optional.empty();
     private Optional<String> listener = Optional.empty();
     private Optional<CancellationScope> work = Optional.empty();
     private String title = "Labelling a video";
@@ -39,8 +39,9 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
         listener = listener.or(request::reportTo);
         title = "Labelling the video " + Markdown.code(request.video().videoId()) + " from "
                 + Markdown.longCode(request.video().uri());
-        VideoRun labelling =
-                request.video().planVersion() == 0 ? new ReleasedRun(this, request) : new VideoRun(this, request);
+        VideoLabelling labelling = request.video().planVersion() == 0
+                ? new ReleasedVideoLabelling(this, request)
+                : new VideoLabelling(this, request);
         run = Optional.of(labelling);
         List<VideoResult> results = new ArrayList<>();
         work = Optional.of(Workflow.newCancellationScope(() -> {
@@ -113,12 +114,12 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
 
     @Override
     public Progress progress() {
-        return run.map(VideoRun::progress).orElseGet(() -> progress(0, 0, 0, 0, 0));
+        return run.map(VideoLabelling::progress).orElseGet(() -> progress(0, 0, 0, 0, 0));
     }
 
     @Override
     public Optional<VideoPlan> plan() {
-        return run.flatMap(VideoRun::currentPlan);
+        return run.flatMap(VideoLabelling::currentPlan);
     }
 
     @Override

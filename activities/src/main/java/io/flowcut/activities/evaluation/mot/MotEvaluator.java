@@ -11,7 +11,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.output.Coverage;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,9 +58,10 @@ public final class MotEvaluator {
     private static LabelledDataset open(Path path) {
         Location folder =
                 Files.isDirectory(path) ? Location.of(path) : Location.of(path).parent();
-        Optional<LabelRun> run =
-                DatasetFinder.isLabels(path) ? LabelRun.find(DiskFiles.FAST, folder) : Optional.empty();
-        return new DatasetPart(DatasetFinder.open(path), run.map(LabelRun::byId).orElse(Map.of()));
+        Optional<StoredSummary> run =
+                DatasetFinder.isLabels(path) ? StoredSummary.find(DiskFiles.FAST, folder) : Optional.empty();
+        return new DatasetPart(
+                DatasetFinder.open(path), run.map(StoredSummary::byId).orElse(Map.of()));
     }
 
     /** @throws FlowCutException of type BadInput when a file is malformed, the two sides do not fit each other, or they fit in two ways */

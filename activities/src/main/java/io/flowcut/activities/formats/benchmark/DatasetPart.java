@@ -11,7 +11,7 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.arena.Scale;

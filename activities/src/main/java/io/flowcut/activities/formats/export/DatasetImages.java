@@ -20,16 +20,16 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.activities.output.packed.PackedFolder;
-import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FolderFrames;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.ReleasedReading;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.Selection;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -89,9 +89,10 @@ public final class DatasetImages {
         boolean ours = Stream.of(
                         new PackedFolder(storage.files(), folder).labelFile(), folder.resolve(OutputNames.SUMMARY))
                 .allMatch(storage.files()::isFile);
-        Optional<LabelRun> run =
-                ours ? Optional.of(LabelRun.read(new LabelFiles(storage.files()), folder.uri())) : Optional.empty();
-        sources = run.map(LabelRun::byId).orElse(Map.of());
+        Optional<StoredSummary> run = ours
+                ? Optional.of(StoredSummary.read(new LabelFiles(storage.files()), folder.uri()))
+                : Optional.empty();
+        sources = run.map(StoredSummary::byId).orElse(Map.of());
         severalRegions = run.filter(one -> areSeveral(one.config().region())).isPresent();
     }
 
@@ -213,7 +214,7 @@ public final class DatasetImages {
 
     private Map<String, VideoResult> readResults() {
         try {
-            Optional<RunManifest> run = RunManifest.beside(storage.files(), folder);
+            Optional<OutputManifest> run = OutputManifest.beside(storage.files(), folder);
             Outcomes outcomes = new Outcomes(storage.artifacts());
             return run.map(one -> outcomes.byId(one.found())).orElse(Map.of());
         } catch (FlowCutException e) {
@@ -306,7 +307,7 @@ public final class DatasetImages {
         VideoInfo now = prober.probe(prober.asLabelled(
                 new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)),
                 source.digest()));
-        return EarlierReading.of(now, source.digest(), source.width(), source.height(), storage.artifacts())
+        return ReleasedReading.of(now, source.digest(), source.width(), source.height(), storage.artifacts())
                 .orElseThrow(
                         () -> badInput(source.uri(), "not the video that was labelled: its content changed since"));
     }

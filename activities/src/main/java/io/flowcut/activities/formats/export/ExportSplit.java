@@ -2,8 +2,8 @@ package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Split;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.config.AssemblyConfig;
 import java.util.ArrayList;
 import java.util.List;

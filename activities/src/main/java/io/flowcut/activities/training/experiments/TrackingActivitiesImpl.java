@@ -11,13 +11,13 @@ import io.temporal.activity.ActivityInfo;
 public record TrackingActivitiesImpl(TrainingTracker tracker) implements TrackingActivities {
     @Override
     public Tracked bringUpToDate(TrackingRequest request) {
-        WorkflowRun workflow = currentWorkflow();
+        TrackedWorkflow workflow = currentWorkflow();
         return ActivityBoundary.call(progress -> tracker.bringUpToDate(request, workflow, () -> progress.finished(0)));
     }
 
     /** The workflow of the activity that this thread runs. */
-    public static WorkflowRun currentWorkflow() {
+    public static TrackedWorkflow currentWorkflow() {
         ActivityInfo info = Activity.getExecutionContext().getInfo();
-        return new WorkflowRun(info.getNamespace(), info.getWorkflowId(), info.getWorkflowRunId());
+        return new TrackedWorkflow(info.getNamespace(), info.getWorkflowId(), info.getWorkflowRunId());
     }
 }

@@ -55,7 +55,7 @@ record TrainingEvents(
         TrackingRequest request,
         String experiment,
         Optional<String> parent,
-        WorkflowRun workflow,
+        TrackedWorkflow workflow,
         TrackingServer server,
         ArtifactStore store,
         String columns) {

@@ -42,7 +42,7 @@ public record TrainingTracker(
     private static final Logger log = LoggerFactory.getLogger(TrainingTracker.class);
 
     /** @param alive to be called now and then; throws when the work shall stop */
-    Tracked bringUpToDate(TrackingRequest request, WorkflowRun workflow, Runnable alive) {
+    Tracked bringUpToDate(TrackingRequest request, TrackedWorkflow workflow, Runnable alive) {
         Tracking tracking = target.tracking();
         boolean finished = request.stage() == Stage.FINISHED;
         boolean ended = request.stage() != Stage.RUNNING;

@@ -7,8 +7,8 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.label.PartProbes;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
-import io.flowcut.activities.video.EarlierReading;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.ReleasedReading;
 import io.flowcut.activities.video.StillImage;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -36,7 +36,7 @@ public record LabelledVideos(Storage storage) {
             return ofPart.get();
         }
         VideoInfo info = new VideoProber(storage).probe(source(video));
-        return EarlierReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
+        return ReleasedReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
                 .orElseThrow(() -> changed(video));
     }
 

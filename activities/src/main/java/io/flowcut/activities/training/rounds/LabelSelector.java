@@ -12,8 +12,8 @@ import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun;
 import io.flowcut.activities.output.Split;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.track.SegmentBuilder;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -87,13 +87,13 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
     /** The frames that the user had labelled, by the digests of the videos. A dataset does not say it, but the label outputs that it names do. */
     private Map<String, List<LabelledFrames>> ranges(AssembledDataset dataset) {
         return dataset.labels().stream()
-                .filter(LabelRun::mayBeIn)
+                .filter(StoredSummary::mayBeIn)
                 .map(Location::of)
                 .filter(storage.files()::isFolder)
-                .flatMap(folder -> LabelRun.find(storage.files(), folder).stream())
+                .flatMap(folder -> StoredSummary.find(storage.files(), folder).stream())
                 .flatMap(run -> run.videos().stream())
                 .collect(Collectors.groupingBy(
-                        LabelRun.SourceVideo::digest,
+                        StoredSummary.SourceVideo::digest,
                         Collectors.mapping(video -> video.coverage().frames(), Collectors.toList())));
     }
 

@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.video.EarlierReading;
+import io.flowcut.activities.video.ReleasedReading;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -49,7 +49,7 @@ public final class VideoContent {
         Map<VideoSource, VideoInfo> probed = new HashMap<>();
         Predicate<String> fits = digest -> {
             VideoInfo now = probed.computeIfAbsent(prober.asLabelled(start, digest), prober::probe);
-            return EarlierReading.of(now, digest, now.width(), now.height(), storage.artifacts())
+            return ReleasedReading.of(now, digest, now.width(), now.height(), storage.artifacts())
                     .isPresent();
         };
         try {

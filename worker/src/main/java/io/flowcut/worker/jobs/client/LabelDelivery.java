@@ -20,7 +20,7 @@ import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.output.SummaryReader;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -53,8 +53,8 @@ record LabelDelivery(
             // Another writer is replacing the labels, or was killed while it did.
             Output.openStorage(config, wanted.toString()).close();
         }
-        Optional<RunSummary> present = summary(wanted);
-        Optional<RunSummary> published = present.filter(found ->
+        Optional<OutputSummary> present = summary(wanted);
+        Optional<OutputSummary> published = present.filter(found ->
                 Publication.areOf(labels, found.startedAt(), found.digests().dataset()));
         String report = wanted.resolve(OutputNames.REPORT).toString();
         if (published.isEmpty()
@@ -64,11 +64,11 @@ record LabelDelivery(
                 throw FlowCutException.badInput(written, "holds the labels of a later job");
             }
             listener.note(written + ": later jobs have added to it, and its run.json and report are theirs");
-            RunSummary own = SummaryReader.ofEarlierJob(present.get(), labels, result(), ended());
+            OutputSummary own = SummaryReader.ofEarlierJob(present.get(), labels, result(), ended());
             return new LabelJob.Labelled(own, report, wanted, Optional.empty());
         }
         LocalProgress local = new LocalProgress(listener::note);
-        RunSummary summary =
+        OutputSummary summary =
                 published.orElseGet(() -> local.during("publishing", () -> complete(labels, wanted, local.progress())));
         Optional<String> page = labels.opened().untracked()
                 ? Optional.empty()
@@ -76,7 +76,7 @@ record LabelDelivery(
         return new LabelJob.Labelled(summary, report, wanted, page);
     }
 
-    private static boolean isLater(RunSummary found, StagedLabels job) {
+    private static boolean isLater(OutputSummary found, StagedLabels job) {
         return Instant.parse(found.startedAt()).toEpochMilli() > job.opened().startedMillis();
     }
 
@@ -85,7 +85,7 @@ record LabelDelivery(
     }
 
     /** Writes run.json and the report where the workers have not: into a copy, or for a job that a command of 0.5.0 or earlier submitted. */
-    private RunSummary complete(StagedLabels labels, Location wanted, StepProgress progress) {
+    private OutputSummary complete(StagedLabels labels, Location wanted, StepProgress progress) {
         OpenedLabels opened = labels.opened();
         Location written = Location.of(opened.output());
         boolean inPlace = wanted.equals(written) || new JobOutput(wanted).isOf(files, id);
@@ -101,7 +101,7 @@ record LabelDelivery(
             if (inPlace) {
                 return Publication.inPlace(output, labels, ended(), progress);
             }
-            RunSummary summary = Publication.copy(
+            OutputSummary summary = Publication.copy(
                     new Output(config, written.toString(), storage), output, labels, ended(), progress);
             // An evaluation of the copy belongs to the job's run too.
             files.list(
@@ -122,7 +122,7 @@ record LabelDelivery(
      *
      * @param unseen whether the run may be missing or unsent in this folder
      */
-    private Optional<String> track(Location folder, RunSummary summary, boolean unseen) {
+    private Optional<String> track(Location folder, OutputSummary summary, boolean unseen) {
         JobRun run = new RunUpdater(service.client(), files, tracking)
                 .run(id, service.durable() ? Executions.firstRun(run()) : "", JobKind.LABELLING, folder);
         if (!service.durable()) {
@@ -148,7 +148,7 @@ record LabelDelivery(
         }
     }
 
-    private Optional<RunSummary> summary(Location folder) {
+    private Optional<OutputSummary> summary(Location folder) {
         return SummaryReader.read(files, folder);
     }
 

@@ -6,7 +6,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.opening.LabellingOpener;
 import io.flowcut.worker.output.JobKind;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
@@ -66,7 +66,7 @@ public record LabelJob(
      * @param summary with the first video alone
      * @param page the page of its run in MLflow
      */
-    public record Labelled(RunSummary summary, String report, Location folder, Optional<String> page) {}
+    public record Labelled(OutputSummary summary, String report, Location folder, Optional<String> page) {}
 
     @Override
     public Submission<Labelled> submission(JobSession session) {

@@ -2,7 +2,7 @@ package io.flowcut.worker.jobs.client;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.api.SelfTrainResult;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public record LearningJob(List<String> inputs, String name, String out, boolean 
         implements Job<LearningJob.Learned> {
 
     /** @param summary run.json of the model's labels */
-    public record Learned(SelfTrainResult result, RunSummary summary, String report) {}
+    public record Learned(SelfTrainResult result, OutputSummary summary, String report) {}
 
     /** The next round for an output folder, from its corrections. Its settings need {@code prompts.learn}. */
     public static LearningJob again(String out, String name) {

@@ -7,7 +7,7 @@ import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.TrackClusters;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.collection.VideoIdentities;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -33,7 +33,7 @@ final class AppendTarget {
         this.folder = folder;
         published = new OutputSnapshot(storage.files(), storage.artifacts(), folder);
         published.requireKnown();
-        published.manifest().map(RunManifest::found).ifPresent(this::requireThisStore);
+        published.manifest().map(OutputManifest::found).ifPresent(this::requireThisStore);
         identities = new VideoIdentities(published, storage);
     }
 

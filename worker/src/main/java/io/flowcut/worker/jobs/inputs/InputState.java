@@ -5,7 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
@@ -122,7 +122,7 @@ public final class InputState {
         Location place = Location.of(uri);
         if (place.name().matches("(?is).*\\.json")) {
             add(place);
-        } else if (!LabelRun.mayBeIn(uri)) {
+        } else if (!StoredSummary.mayBeIn(uri)) {
             addAllBelow(place.parent());
         } else if (state(place.resolve(OutputNames.SEGMENTS)).isEmpty()) {
             Location manifest = place.resolve(OutputNames.PACKED);

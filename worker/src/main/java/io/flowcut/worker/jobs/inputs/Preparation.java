@@ -13,7 +13,7 @@ import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.formats.labels.LabelSummary;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
 import io.flowcut.activities.video.arena.ArenaRegions;
 import io.flowcut.activities.video.input.InputResolver;
@@ -55,7 +55,7 @@ public record Preparation(
      */
     public DatasetRequest request(
             List<String> named, String name, PipelineConfig config, String output, Consumer<DatasetRequest> check) {
-        Location folder = Location.of(RunManifest.published(output));
+        Location folder = Location.of(OutputManifest.published(output));
         KnownVideos known = OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), folder);
         Listed listed = list(named, name, config, output, known);
         check.accept(listed.request());
@@ -80,7 +80,7 @@ public record Preparation(
     private record Listed(Prepared found, DatasetRequest request, List<LeftOutFiles> leftOut) {}
 
     private Listed list(List<String> named, String name, PipelineConfig config, String output, KnownVideos known) {
-        Optional<AppendTarget> target = Optional.of(Location.of(RunManifest.published(output)))
+        Optional<AppendTarget> target = Optional.of(Location.of(OutputManifest.published(output)))
                 .filter(folder -> config.dataset().append())
                 .map(folder -> new AppendTarget(storage, folder));
         target.ifPresent(collection -> collection.reserveIds(known));

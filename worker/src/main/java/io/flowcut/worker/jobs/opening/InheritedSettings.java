@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -26,10 +26,11 @@ public final class InheritedSettings {
 
     /** The settings that differ from the defaults, by their keys. {@link LearningInputs} finds the prompts and their settings. */
     public static Map<String, Object> toLearnAgain(FileSystem files, Location output) {
-        PipelineConfig labelled = pipeline(LabelRun.asRecorded(new LabelFiles(files), output.toString()));
+        PipelineConfig labelled = pipeline(StoredSummary.asRecorded(new LabelFiles(files), output.toString()));
         boolean learned = labelled.prompts().learn();
         // The model's labels have only some settings of the request. The labels that it learned from have all.
-        Optional<LabelRun> given = learned ? LabelRun.find(files, output.resolve(OutputNames.GIVEN)) : Optional.empty();
+        Optional<StoredSummary> given =
+                learned ? StoredSummary.find(files, output.resolve(OutputNames.GIVEN)) : Optional.empty();
         FlowCutConfig config = FlowCutConfig.DEFAULT.with(
                 given.map(InheritedSettings::pipeline).orElse(labelled));
         Map<String, Object> settings = ConfigLoader.asRequest(config);
@@ -47,7 +48,7 @@ public final class InheritedSettings {
         return key.matches("(footage|chunk|dataset|crf|matching|prediction)[.].*|fixed[.]count");
     }
 
-    private static PipelineConfig pipeline(LabelRun summary) {
+    private static PipelineConfig pipeline(StoredSummary summary) {
         return ConfigLoader.ofRun(summary.config().sections()).pipeline();
     }
 

@@ -12,9 +12,9 @@ import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionFolder;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.UnusedInputs;
 import io.flowcut.worker.config.ConfigLoader;
@@ -182,7 +182,7 @@ public final class LearningInputs {
         }
         new Output(worker, folder.toString(), storage)
                 .settle(labels.preparation().progress());
-        boolean found = LabelRun.find(files, folder).isPresent();
+        boolean found = StoredSummary.find(files, folder).isPresent();
         if (!found
                 && Stream.of(OutputNames.IMPORT, OutputNames.PUBLISHING)
                         .map(folder::resolve)
@@ -196,7 +196,7 @@ public final class LearningInputs {
 
     /** The prompts that an output was made from are a person's work as well. */
     private PipelineConfig withPromptsOf(Location folder, PipelineConfig settings) {
-        LabelRun summary = summaryOf(folder);
+        StoredSummary summary = summaryOf(folder);
         PromptsConfig earlier =
                 ConfigLoader.ofRun(summary.config().sections()).pipeline().prompts();
         boolean partial = earlier.addMissing() || settings.prompts().addMissing();
@@ -206,7 +206,7 @@ public final class LearningInputs {
     }
 
     /** @param path as it was given; a relative one is of the directory in which the output was labelled */
-    private String placeOfPrompts(Location folder, LabelRun summary, String path) {
+    private String placeOfPrompts(Location folder, StoredSummary summary, String path) {
         if (path.isEmpty()) {
             return path;
         }
@@ -236,18 +236,18 @@ public final class LearningInputs {
     }
 
     /** Rounded up, since run.json has the start in whole seconds. */
-    private static Instant endOf(LabelRun summary) {
+    private static Instant endOf(StoredSummary summary) {
         return summary.started().plusSeconds((long) summary.seconds() + 2);
     }
 
-    private LabelRun summaryOf(Location folder) {
-        return LabelRun.asRecorded(new LabelFiles(files), folder.toString());
+    private StoredSummary summaryOf(Location folder) {
+        return StoredSummary.asRecorded(new LabelFiles(files), folder.toString());
     }
 
     /** The videos of an output folder, where they lie now. */
     private List<SourceVideo> videosOf(Location folder) {
         return isOutput(folder)
-                ? LabelRun.read(new LabelFiles(files), folder.uri()).videos()
+                ? StoredSummary.read(new LabelFiles(files), folder.uri()).videos()
                 : List.of();
     }
 

@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.probe.VideoContent;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;

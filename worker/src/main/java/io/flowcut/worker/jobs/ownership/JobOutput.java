@@ -4,7 +4,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.workflows.WorkflowIds;
@@ -83,7 +83,7 @@ public record JobOutput(Location place) {
                         one, one.of(one.manifest(), one.videos(), one.config().withEarlierDefaults())))
                 .toList();
         return variants.stream().anyMatch(owns)
-                || RunManifest.all(storage.artifacts()).stream()
+                || OutputManifest.all(storage.artifacts()).stream()
                         .flatMap(run -> variants.stream()
                                 .map(one -> one.to(run.name(), of(run.output()).uri())))
                         .anyMatch(owns);
@@ -108,7 +108,7 @@ public record JobOutput(Location place) {
 
     /** Whether a person has removed videos since the last job. */
     public boolean hasLostVideos(FileSystem files) {
-        return RunManifest.beside(files, place)
+        return OutputManifest.beside(files, place)
                 .filter(run -> run.changes().hasRemovalOnRequest())
                 .isPresent();
     }

@@ -2,7 +2,7 @@ package io.flowcut.worker.jobs.temporal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.output.RunManifest;
+import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -60,7 +60,8 @@ public record JobHistory(WorkflowClient client, WorkflowExecutionDescription run
         return IntStream.range(0, arguments.getPayloadsCount())
                 .mapToObj(index -> read(arguments, index, JsonNode.class))
                 .filter(argument -> argument != null && argument.path("output").isTextual())
-                .map(argument -> RunManifest.published(argument.path("output").asText()))
+                .map(argument ->
+                        OutputManifest.published(argument.path("output").asText()))
                 .reduce((first, second) -> second);
     }
 

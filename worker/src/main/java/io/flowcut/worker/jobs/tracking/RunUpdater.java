@@ -4,7 +4,7 @@ import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.training.experiments.WorkflowRun;
+import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingException;
@@ -50,9 +50,9 @@ public final class RunUpdater {
 
     /** @param firstRun empty where no Temporal service keeps the job */
     public JobRun run(String id, String firstRun, JobKind kind, Location folder) {
-        Optional<WorkflowRun> workflow = Optional.of(firstRun)
+        Optional<TrackedWorkflow> workflow = Optional.of(firstRun)
                 .filter(run -> !run.isEmpty())
-                .map(run -> new WorkflowRun(client.getOptions().getNamespace(), id, run));
+                .map(run -> new TrackedWorkflow(client.getOptions().getNamespace(), id, run));
         return tracking.of(files, folder, kind.verb, workflow);
     }
 

@@ -17,7 +17,7 @@ import io.flowcut.worker.experiments.RunTrackingTest;
 import io.flowcut.worker.jobs.status.JobStatus;
 import io.flowcut.worker.jobs.temporal.JobEnd;
 import io.flowcut.worker.output.JobKind;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.tracking.TrackedJob;
 import java.nio.file.Files;
@@ -103,7 +103,7 @@ class RealTrackingTest {
         for (String file : List.of("run.json", "report.html", "labels.png")) {
             Files.writeString(out.resolve(file), file);
         }
-        RunSummary summary = Settings.with(
+        OutputSummary summary = Settings.with(
                 RunTrackingTest.SUMMARY, Map.of("startedAt", Instant.now().toString()));
         assertThat(RunTrackingTest.finish(tracking, out, summary)).isEmpty();
     }

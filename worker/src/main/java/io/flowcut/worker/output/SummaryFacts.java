@@ -2,7 +2,7 @@ package io.flowcut.worker.output;
 
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.method.Provenance;
-import io.flowcut.activities.output.LabelRun;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -18,7 +18,7 @@ import java.util.List;
  * @param duplicateRows the rows of its lists that repeat an earlier one
  * @param leftOut what the search of its inputs has left out
  */
-public record RunFacts(
+public record SummaryFacts(
         String name,
         FlowCutConfig config,
         Provenance labelledBy,
@@ -28,9 +28,9 @@ public record RunFacts(
         Instant started,
         Instant ended) {
     /** @param process how this process works */
-    static RunFacts ofJob(OpenedLabels job, FlowCutConfig process, List<LeftOutFiles> leftOut, Instant ended) {
+    static SummaryFacts ofJob(OpenedLabels job, FlowCutConfig process, List<LeftOutFiles> leftOut, Instant ended) {
         DatasetRequest request = job.request();
-        return new RunFacts(
+        return new SummaryFacts(
                 request.name(),
                 process.with(request.config()),
                 Provenance.of(request.config()),
@@ -41,7 +41,7 @@ public record RunFacts(
                 ended);
     }
 
-    static RunFacts ofJob(OpenedLabels job, Output output, Instant ended) {
+    static SummaryFacts ofJob(OpenedLabels job, Output output, Instant ended) {
         return ofJob(
                 job,
                 output.config(),
@@ -50,9 +50,9 @@ public record RunFacts(
     }
 
     /** The facts that the run.json of some labels has. */
-    static RunFacts of(Output output, OutputSnapshot labels) {
-        LabelRun run = labels.summary();
-        return new RunFacts(
+    static SummaryFacts of(Output output, OutputSnapshot labels) {
+        StoredSummary run = labels.summary();
+        return new SummaryFacts(
                 run.name(),
                 output.settingsOf(labels),
                 run.labelledBy(),

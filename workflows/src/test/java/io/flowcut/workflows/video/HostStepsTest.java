@@ -11,7 +11,7 @@ import io.temporal.failure.TimeoutFailure;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class HostRunTest {
+class HostStepsTest {
     /** As a server reports a worker that was killed after this heartbeat. */
     private static ActivityFailure killedAfter(Object heartbeat) {
         DataConverter converter = DefaultDataConverter.STANDARD_INSTANCE;
@@ -23,10 +23,10 @@ class HostRunTest {
 
     @Test
     void aKilledHostCountsUnlessItHadStoredAPart() {
-        assertThat(HostRun.isExcused(killedAfter(Map.of("step", "prompts", "stored", true))))
+        assertThat(HostSteps.isExcused(killedAfter(Map.of("step", "prompts", "stored", true))))
                 .isTrue();
-        assertThat(HostRun.isExcused(killedAfter(new StepStats("prompts", 9, 0, 1))))
+        assertThat(HostSteps.isExcused(killedAfter(new StepStats("prompts", 9, 0, 1))))
                 .isFalse();
-        assertThat(HostRun.isExcused(killedAfter(0))).isFalse();
+        assertThat(HostSteps.isExcused(killedAfter(0))).isFalse();
     }
 }

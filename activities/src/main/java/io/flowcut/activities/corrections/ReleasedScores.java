@@ -6,8 +6,8 @@ import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.output.LabelRun;
-import io.flowcut.activities.output.LabelRun.SourceVideo;
+import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * Earlier releases wrote that a track is checked, but not which of its masks a person gave or accepted. This finds their scores in the corrections
  * of the output folder. Not thread-safe.
  */
-public final class EarlierScores implements DatasetPart.MaskScores {
+public final class ReleasedScores implements DatasetPart.MaskScores {
     /** Of a mask that no correction has, as in a track that follows a prompt. */
     private static final double UNKNOWN = 0.99;
 
@@ -31,7 +31,7 @@ public final class EarlierScores implements DatasetPart.MaskScores {
     private String loaded = "";
     private final List<CheckedTrack> tracks = new ArrayList<>();
 
-    public EarlierScores(FileSystem files, Location output, LabelRun run) {
+    public ReleasedScores(FileSystem files, Location output, StoredSummary run) {
         this.files = files;
         this.output = output;
         videos = run.byId();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The Temporal workflow that an MLflow run tells of. */
-public record WorkflowRun(String namespace, String id, String runId) {
+public record TrackedWorkflow(String namespace, String id, String runId) {
 
     public static final String ID_TAG = "flowcut.workflowId";
 

@@ -12,26 +12,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RunManifestTest {
+class OutputManifestTest {
     @Test
     void survivesItsFile() throws Exception {
-        RunManifest manifest = RunManifest.of("file:///out/.flowcut/staging/", "run", "ab12", List.of());
+        OutputManifest manifest = OutputManifest.of("file:///out/.flowcut/staging/", "run", "ab12", List.of());
         assertThat(manifest.output()).isEqualTo("file:///out");
         byte[] content = new ObjectMapper().writeValueAsBytes(manifest);
-        assertThat(RunManifest.read(manifest.id(), content)).contains(manifest);
+        assertThat(OutputManifest.read(manifest.id(), content)).contains(manifest);
     }
 
     /** Trainings keep their checkpoints in the same place, and the garbage collection meets both. */
     @Test
     void leavesTheManifestOfATrainingAlone() {
         byte[] checkpoint = "{\"epoch\": 3, \"files\": []}".getBytes(UTF_8);
-        assertThat(RunManifest.read("training-ab12", checkpoint)).isEmpty();
+        assertThat(OutputManifest.read("training-ab12", checkpoint)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "[]", "null", "{\"output\": \"x\"}", "{\"output\": {}}"})
     void aDamagedManifestIsRefused(String content) {
-        assertThatThrownBy(() -> RunManifest.read("ab12", content.getBytes(UTF_8)))
+        assertThatThrownBy(() -> OutputManifest.read("ab12", content.getBytes(UTF_8)))
                 .isInstanceOfSatisfying(
                         FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.STORAGE))
                 .hasMessage("manifest ab12: damaged: nothing is removed while it is there");

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * Gives the commands of the releases that know no plans, so that their histories replay. Only their workers do the steps of such a run: the first
  * step that reaches one of today's ends it ({@link io.flowcut.workflows.upgrade.PlanVersion}).
  */
-final class ReleasedRun extends VideoRun {
-    ReleasedRun(VideoWorkflowImpl workflow, VideoRequest request) {
+final class ReleasedVideoLabelling extends VideoLabelling {
+    ReleasedVideoLabelling(VideoWorkflowImpl workflow, VideoRequest request) {
         super(workflow, request);
     }
 
@@ -74,7 +74,7 @@ final class ReleasedRun extends VideoRun {
     }
 
     @Override
-    VideoPlan runOpenStages(VideoPlan plan, ObjectsFound found, HostRun whole) {
+    VideoPlan runOpenStages(VideoPlan plan, ObjectsFound found, HostSteps whole) {
         if (found.promptsToFollow()) {
             whole.process(DeclaredStage.of(stage(Step.PROMPTS, Scope.VIDEO)));
         }

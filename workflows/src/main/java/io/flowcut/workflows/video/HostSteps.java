@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * another one; after {@code chunk.maxPreemptions} losses on one that is not preempted. The plan says which queue that
  * host polls.
  */
-final class HostRun {
+final class HostSteps {
     /** Activities of a chunk whose host is lost once; of one that is lost more often there are few. */
     static final int MOST_ACTIVITIES = 7;
 
@@ -67,7 +67,7 @@ final class HostRun {
      * @param workflow its pause holds back what has not begun
      * @param stats told of every step, also of those that were done in vain
      */
-    HostRun(ChunkRequest chunk, StagedWorkflow workflow, Consumer<StepStats> stats) {
+    HostSteps(ChunkRequest chunk, StagedWorkflow workflow, Consumer<StepStats> stats) {
         this.chunk = chunk;
         this.workflow = workflow;
         this.stats = stats;
@@ -117,7 +117,7 @@ final class HostRun {
 
     /** One activity that reads the store alone, and what that has lost no other host has. All its work counts under this name. */
     private void runSingle(String name, Supplier<StepStats> activity) {
-        run(() -> done.add(activity.get()), HostRun::isHostLost, step -> stats.accept(step.as(name)));
+        run(() -> done.add(activity.get()), HostSteps::isHostLost, step -> stats.accept(step.as(name)));
     }
 
     private static StepStats runStage(DeclaredStage stage, ActivityStubs<ChunkActivities> host, ChunkRequest frames) {

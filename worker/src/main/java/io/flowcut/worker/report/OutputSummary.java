@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record RunSummary(
+public record OutputSummary(
         int formatVersion,
         String name,
         String state,
@@ -96,7 +96,7 @@ public record RunSummary(
 
     private static final int LONGEST_WARNING = 1500;
 
-    public RunSummary {
+    public OutputSummary {
         models = List.copyOf(models);
         steps = List.copyOf(steps);
         warnings = List.copyOf(warnings);
@@ -132,7 +132,7 @@ public record RunSummary(
     }
 
     /** The same with only the first videos. */
-    public RunSummary listing(int most) {
+    public OutputSummary listing(int most) {
         List<Video> first = Streams.stream(videos).limit(most).toList();
         return Settings.with(this, Map.of("videos", first));
     }

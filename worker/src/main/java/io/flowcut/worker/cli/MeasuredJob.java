@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.worker.config.ConfigLoader;
-import io.flowcut.worker.report.RunSummary;
+import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The finished labelling of a sample, from which a larger job is estimated. */
-record MeasuredRun(Path file, JsonNode run) {
+record MeasuredJob(Path file, JsonNode run) {
     private static final List<String> PACKED =
             List.of(OutputNames.PACKED, OutputNames.MASK_TABLE, OutputNames.FRAME_TABLE, OutputNames.SEGMENT_TABLE);
     private static final List<String> FILES = List.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS, OutputNames.MASKS);
@@ -29,11 +29,11 @@ record MeasuredRun(Path file, JsonNode run) {
      * @param place its run.json, or the folder of that
      * @throws FlowCutException of type BadInput when it is none, or has measured nothing
      */
-    static MeasuredRun read(Path place) {
+    static MeasuredJob read(Path place) {
         Path file = Files.isDirectory(place) ? place.resolve(OutputNames.SUMMARY) : place;
-        MeasuredRun measured;
+        MeasuredJob measured;
         try {
-            measured = new MeasuredRun(file, Json.COMPACT.readTree(file.toFile()));
+            measured = new MeasuredJob(file, Json.COMPACT.readTree(file.toFile()));
         } catch (IOException e) {
             throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
         }
@@ -96,7 +96,7 @@ record MeasuredRun(Path file, JsonNode run) {
     double secondsPerFrame() {
         // Nearly all of the time outside of the steps is the start of the run, which a long job pays once.
         return (run.path("seconds").asDouble()
-                        - step(run, RunSummary.OTHER).path("seconds").asDouble())
+                        - step(run, OutputSummary.OTHER).path("seconds").asDouble())
                 / frames();
     }
 

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param promptsPath empty without prompts, and in releases up to 0.3.0
  * @param warningDetails the warnings as data
  */
-public record LabelRun(
+public record StoredSummary(
         String name,
         Provenance labelledBy,
         String startedAt,
@@ -64,12 +64,12 @@ public record LabelRun(
         @Nullable Estimate estimate,
         List<String> warnings,
         List<Warning> warningDetails) {
-    private static final Logger LOG = LoggerFactory.getLogger(LabelRun.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoredSummary.class);
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
-    public LabelRun {
+    public StoredSummary {
         require("labelledBy, digests, config or videos", labelledBy, digests, config, videos);
         name = name == null ? "" : name;
         startedAt = startedAt == null ? "" : startedAt;
@@ -226,7 +226,7 @@ public record LabelRun(
      *
      * @throws FlowCutException of type BadInput when that is damaged
      */
-    public static Optional<LabelRun> in(Path folder) {
+    public static Optional<StoredSummary> in(Path folder) {
         return DiskFiles.FAST.isFile(Location.of(folder.resolve(OutputNames.SUMMARY)))
                 ? Optional.of(read(new LabelFiles(DiskFiles.FAST), folder.toString()))
                 : Optional.empty();
@@ -254,8 +254,8 @@ public record LabelRun(
     }
 
     /** Reads a run.json that lies within another file. */
-    public static LabelRun of(JsonNode summary) throws JsonProcessingException {
-        return MAPPER.treeToValue(summary, LabelRun.class);
+    public static StoredSummary of(JsonNode summary) throws JsonProcessingException {
+        return MAPPER.treeToValue(summary, StoredSummary.class);
     }
 
     public Map<String, SourceVideo> byId() {
@@ -265,7 +265,7 @@ public record LabelRun(
     /** Finds the videos of an output folder where they lie now. */
     public static MovedVideos places(FileSystem files, Location folder) {
         Optional<Instant> written = folder.path()
-                .flatMap(path -> RunManifest.beside(files, folder)
+                .flatMap(path -> OutputManifest.beside(files, folder)
                         .filter(run -> Location.of(run.output())
                                 .path()
                                 .equals(Optional.of(path.toAbsolutePath().normalize())))
@@ -274,11 +274,11 @@ public record LabelRun(
     }
 
     /** Like {@link #read}, with the videos where they were labelled; empty where the folder has no run.json of a labelling run. */
-    public static Optional<LabelRun> find(FileSystem files, Location folder) {
+    public static Optional<StoredSummary> find(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.SUMMARY);
         return files.open(file).flatMap(opened -> {
             try (InputStream in = opened) {
-                return Optional.ofNullable(MAPPER.readValue(in, LabelRun.class));
+                return Optional.ofNullable(MAPPER.readValue(in, StoredSummary.class));
             } catch (JsonProcessingException e) {
                 LOG.warn("{} is not that of flowcut label, and says nothing about earlier videos", file);
                 return Optional.empty();
@@ -289,13 +289,13 @@ public record LabelRun(
     }
 
     /** @throws FlowCutException of type BadInput when the folder has no run.json, or that lacks something */
-    public static LabelRun read(LabelFiles files, String folder) {
-        LabelRun run = asRecorded(files, folder);
+    public static StoredSummary read(LabelFiles files, String folder) {
+        StoredSummary run = asRecorded(files, folder);
         MovedVideos moved = places(files.files(), Location.of(folder));
         List<SourceVideo> videos = run.videos.stream()
                 .map(video -> video.at(moved.find(video.uri(), video.digest())))
                 .toList();
-        return new LabelRun(
+        return new StoredSummary(
                 run.name,
                 run.labelledBy,
                 run.startedAt,
@@ -314,9 +314,9 @@ public record LabelRun(
     }
 
     /** Like {@link #read}, with the videos where they were labelled. */
-    public static LabelRun asRecorded(LabelFiles files, String folder) {
+    public static StoredSummary asRecorded(LabelFiles files, String folder) {
         try (InputStream in = files.open(folder, OutputNames.SUMMARY)) {
-            return MAPPER.readValue(in, LabelRun.class);
+            return MAPPER.readValue(in, StoredSummary.class);
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             String first = String.valueOf(cause).lines().findFirst().orElse("");

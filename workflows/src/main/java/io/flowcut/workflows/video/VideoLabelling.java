@@ -22,8 +22,8 @@ import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Probes a video, asks for its plan, and runs that. {@link ReleasedRun} overrides what earlier releases did in another way. */
-class VideoRun {
+/** Probes a video, asks for its plan, and runs that. {@link ReleasedVideoLabelling} overrides what earlier releases did in another way. */
+class VideoLabelling {
     /** The first {@link io.flowcut.workflows.upgrade.PlanVersion} whose histories may have a divided probe. */
     private static final int DIVIDES_PROBE = 165;
 
@@ -39,7 +39,7 @@ class VideoRun {
     /** The frames that are done where no pass counts them. */
     private long searched;
 
-    VideoRun(VideoWorkflowImpl workflow, VideoRequest request) {
+    VideoLabelling(VideoWorkflowImpl workflow, VideoRequest request) {
         this.workflow = workflow;
         this.request = request;
         capacity = request.videosLeft() > 0 ? Capacity.of(request.config()) : Optional.empty();
@@ -70,7 +70,7 @@ class VideoRun {
         VideoSource given = request.video();
         FootageConfig footage = config.method().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
-        ActivityStubs<VideoActivities> cpu = HostRun.onCpu(config);
+        ActivityStubs<VideoActivities> cpu = HostSteps.onCpu(config);
         boolean divided = video.planVersion() >= DIVIDES_PROBE
                 && capacity.filter(workers -> workers.exceeds(request.videosLeft()))
                         .isPresent();
@@ -82,7 +82,7 @@ class VideoRun {
     VideoCheckpoint plan(VideoCheckpoint probed) {
         PipelineConfig asked = request.ofVideo();
         workflow.awaitRunning();
-        Planned planned = HostRun.onCpu(asked).to("Plan the work").planVideo(ChunkRequest.all(probed.info(), asked));
+        Planned planned = HostSteps.onCpu(asked).to("Plan the work").planVideo(ChunkRequest.all(probed.info(), asked));
         // The stride of slow motion was chosen for the proposers that the settings ask for.
         FootageConfig footage = probed.info().source().settings();
         boolean again = probed.info().footage().stride() != 1
@@ -92,7 +92,7 @@ class VideoRun {
 
     private VideoCheckpoint processChunks(VideoCheckpoint state) {
         List<Stage> stages = state.plan().stages(Scope.CHUNK);
-        ChunkPass.Work onHost = (chunk, done) -> new HostRun(chunk, workflow, done).process(stages);
+        ChunkPass.Work onHost = (chunk, done) -> new HostSteps(chunk, workflow, done).process(stages);
         return stages.isEmpty()
                 ? state
                 : pass(state, Scope.CHUNK, length -> state.config().chunk(), onHost);
@@ -101,19 +101,19 @@ class VideoRun {
     private VideoCheckpoint findObjects(VideoCheckpoint state) {
         workflow.enter("objects");
         ChunkRequest all = ChunkRequest.all(state.info(), state.config());
-        ObjectsFound found = HostRun.onCpu(state.config())
+        ObjectsFound found = HostSteps.onCpu(state.config())
                 .to("Find the shots and their objects")
                 .findObjects(all);
         List<StepStats> stats = new ArrayList<>(state.stats());
         stats.add(found.stats());
-        VideoPlan plan = runOpenStages(state.plan(), found, new HostRun(all, workflow, stats::add));
+        VideoPlan plan = runOpenStages(state.plan(), found, new HostSteps(all, workflow, stats::add));
         Optional<Planned> planned = Optional.of(new Planned(plan, state.config()));
         boolean inParts = !plan.stages(Scope.PART).isEmpty();
         return new VideoCheckpoint(state.info(), 0, stats, state.startedMillis(), found.shots(), planned, inParts);
     }
 
     /** Runs the stages of the whole video whose results are not stored, and returns the plan for its shots. */
-    VideoPlan runOpenStages(VideoPlan before, ObjectsFound found, HostRun whole) {
+    VideoPlan runOpenStages(VideoPlan before, ObjectsFound found, HostSteps whole) {
         VideoPlan plan = before.with(found.proposers());
         plan.stages(Scope.VIDEO).stream()
                 .map(DeclaredStage::of)
@@ -124,7 +124,7 @@ class VideoRun {
 
     private VideoCheckpoint processParts(VideoCheckpoint state) {
         List<Stage> stages = state.plan().stages(Scope.PART);
-        ChunkPass.Work onHost = (part, done) -> new HostRun(part, workflow, done).process(stages);
+        ChunkPass.Work onHost = (part, done) -> new HostSteps(part, workflow, done).process(stages);
         return pass(state, Scope.PART, state.config().chunk()::parts, onHost).afterParts();
     }
 
@@ -134,7 +134,7 @@ class VideoRun {
             return state;
         }
         workflow.awaitRunning();
-        return state.after(HostRun.onCpu(state.config())
+        return state.after(HostSteps.onCpu(state.config())
                 .to("Make the tracks from which SAM starts")
                 .findTracks(ChunkRequest.all(state.info(), state.config())));
     }
@@ -148,13 +148,13 @@ class VideoRun {
         PipelineConfig config = state.config();
         String queue = masks.get().queue();
         if (runsSam(queue)) {
-            ChunkPass.Work bySam = (window, done) -> new HostRun(window, workflow, done).segment(queue);
+            ChunkPass.Work bySam = (window, done) -> new HostSteps(window, workflow, done).segment(queue);
             return pass(state, Scope.WINDOW, config.method()::windows, bySam);
         }
-        ActivityStubs<VideoActivities> refining = HostRun.stubs(VideoActivities.class, queue, config);
+        ActivityStubs<VideoActivities> refining = HostSteps.stubs(VideoActivities.class, queue, config);
         return pass(state, Scope.WINDOW, length -> config.chunk(), (chunk, done) -> {
             workflow.awaitRunning();
-            done.accept(refining.to(HostRun.summary("Refine masks", chunk)).refineMasks(chunk));
+            done.accept(refining.to(HostSteps.summary("Refine masks", chunk)).refineMasks(chunk));
         });
     }
 
@@ -166,7 +166,7 @@ class VideoRun {
     private VideoResult match(VideoCheckpoint state) {
         searched = frames;
         workflow.enter("matching");
-        MatchingResult matching = HostRun.onCpu(state.config())
+        MatchingResult matching = HostSteps.onCpu(state.config())
                 .to("Match masks into tracks")
                 .matchMasks(ChunkRequest.all(state.info(), state.config()));
         List<StepStats> stats = new ArrayList<>(state.stats());
@@ -183,13 +183,13 @@ class VideoRun {
         PipelineConfig config = state.config();
         // A lost worker costs only the tracks that it had not stored, so the steps are retried as usual.
         ActivityStubs<ClassActivities> cpu =
-                HostRun.stubs(ClassActivities.class, classes.get().queue(), config);
+                HostSteps.stubs(ClassActivities.class, classes.get().queue(), config);
         Stage embeddings = state.plan().stage(Step.EMBEDDINGS).orElseThrow();
         NamingRequest tracks = new NamingRequest(video, config);
         int reused = video.trackCount() > 0 ? video.info().view().frames() : 0;
         StepStats embedded = cpu.to("Look up the embeddings of the tracks").hasEmbeddings(tracks)
                 ? new StepStats(embeddings.name(), 0, reused, 0)
-                : HostRun.stubs(ClassActivities.class, embeddings.queue(), config)
+                : HostSteps.stubs(ClassActivities.class, embeddings.queue(), config)
                         .to("Embed the tracks and the classes")
                         .embedTracks(tracks);
         workflow.awaitRunning();
@@ -226,7 +226,7 @@ class VideoRun {
     /** @param from the state at the start of the pass */
     ChunksMissing lookUp(ChunkSearch search, VideoCheckpoint from) {
         workflow.awaitRunning();
-        return HostRun.onCpu(from.config())
+        return HostSteps.onCpu(from.config())
                 .to("Look up which of the chunks " + search.first() + " to " + (search.end() - 1) + " are stored")
                 .findMissing(search);
     }

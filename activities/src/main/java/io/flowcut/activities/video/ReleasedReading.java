@@ -9,8 +9,8 @@ import java.util.Optional;
  * Labels that were made before images and videos were mirrored, turned and lit as viewers show them belong to the frames
  * as they were read then. Such a video has another digest now; the old one tells its labels.
  */
-public final class EarlierReading {
-    private EarlierReading() {}
+public final class ReleasedReading {
+    private ReleasedReading() {}
 
     /**
      * A video as it was read when its labels were made: mostly as it is read now.

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class WorkflowRunTest {
+class TrackedWorkflowTest {
     @Test
     void anIdOfAnApplicationStaysOnePartOfTheLink() {
-        WorkflowRun run = new WorkflowRun("team", "night/1 (a)", "r1");
+        TrackedWorkflow run = new TrackedWorkflow("team", "night/1 (a)", "r1");
         String page = "http://temporal.example/namespaces/team/workflows/night%2F1%20%28a%29/r1/history";
 
         Map<String, String> tags = run.tags("Labels.", Map.of("TEMPORAL_UI_URL", "http://temporal.example/"));

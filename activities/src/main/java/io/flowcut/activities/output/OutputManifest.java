@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param warnings those that came from writing the labels; null up to 0.7.0
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record RunManifest(
+public record OutputManifest(
         String output,
         String name,
         String finished,
@@ -50,7 +50,7 @@ public record RunManifest(
     /** What is staged has another URI than what is published. */
     private static final Pattern STAGING = Pattern.compile("/" + Pattern.quote(OutputNames.STAGING) + "(/.*)?$");
 
-    public RunManifest {
+    public OutputManifest {
         // JSON of FlowCut 0.1.0 lacks it.
         digest = digest == null ? "" : digest;
         references = List.copyOf(references);
@@ -65,8 +65,8 @@ public record RunManifest(
     }
 
     /** The manifest of a run that is about to finish. */
-    public static RunManifest of(String output, String name, String digest, List<ArtifactRef> references) {
-        return new RunManifest(
+    public static OutputManifest of(String output, String name, String digest, List<ArtifactRef> references) {
+        return new OutputManifest(
                 published(output),
                 name,
                 Instant.now().toString(),
@@ -78,22 +78,23 @@ public record RunManifest(
                 null);
     }
 
-    public RunManifest with(CollectionChanges changed) {
-        return new RunManifest(
+    public OutputManifest with(CollectionChanges changed) {
+        return new OutputManifest(
                 output, name, finished, digest, references, changed, tracksByBatch, corrections, warnings);
     }
 
-    public RunManifest with(Map<String, Map<String, Long>> batches, List<Warning> ofWriting) {
-        return new RunManifest(output, name, finished, digest, references, changes, batches, corrections, ofWriting);
+    public OutputManifest with(Map<String, Map<String, Long>> batches, List<Warning> ofWriting) {
+        return new OutputManifest(output, name, finished, digest, references, changes, batches, corrections, ofWriting);
     }
 
-    public RunManifest withCorrections(@Nullable Map<String, String> files) {
-        return new RunManifest(output, name, finished, digest, references, changes, tracksByBatch, files, warnings);
+    public OutputManifest withCorrections(@Nullable Map<String, String> files) {
+        return new OutputManifest(output, name, finished, digest, references, changes, tracksByBatch, files, warnings);
     }
 
     /** This manifest for other labels. */
-    public RunManifest withLabels(String labels, List<ArtifactRef> outcomes) {
-        return new RunManifest(output, name, finished, labels, outcomes, changes, tracksByBatch, corrections, warnings);
+    public OutputManifest withLabels(String labels, List<ArtifactRef> outcomes) {
+        return new OutputManifest(
+                output, name, finished, labels, outcomes, changes, tracksByBatch, corrections, warnings);
     }
 
     /** Whether it was written for a folder, and not for one that this folder is a copy of. */
@@ -121,20 +122,21 @@ public record RunManifest(
     }
 
     /** What the last run into an output folder refers to; empty when the store has no such run. */
-    public static Optional<RunManifest> find(ArtifactStore store, String output) {
+    public static Optional<OutputManifest> find(ArtifactStore store, String output) {
         return store.kept(id(output)).flatMap(content -> read(id(output), content));
     }
 
     /** What published labels say of the run that they are of: in the store another run may take its place. */
-    public static Optional<RunManifest> beside(FileSystem files, Location folder) {
+    public static Optional<OutputManifest> beside(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.RUN);
         return files.read(file).flatMap(content -> read(file.toString(), content));
     }
 
     /** The last run into a folder if that is the wanted one, or else the only wanted one of all. The folder may have been moved or copied. */
-    public static Optional<RunManifest> search(ArtifactStore store, Location folder, Predicate<RunManifest> wanted) {
+    public static Optional<OutputManifest> search(
+            ArtifactStore store, Location folder, Predicate<OutputManifest> wanted) {
         return find(store, folder.uri()).filter(wanted).or(() -> {
-            Map<String, RunManifest> found = new HashMap<>();
+            Map<String, OutputManifest> found = new HashMap<>();
             all(store).stream()
                     .filter(wanted)
                     .forEach(run -> found.putIfAbsent(run.found().sha256(), run));
@@ -143,8 +145,8 @@ public record RunManifest(
     }
 
     /** What the last runs into all output folders refer to. */
-    public static List<RunManifest> all(ArtifactStore store) {
-        List<RunManifest> runs = new ArrayList<>();
+    public static List<OutputManifest> all(ArtifactStore store) {
+        List<OutputManifest> runs = new ArrayList<>();
         new Garbage(store)
                 .manifests()
                 .forEach((id, content) -> read(id, content).ifPresent(runs::add));
@@ -165,14 +167,14 @@ public record RunManifest(
      * @return empty when it is that of something else than a run into a folder, such as a training
      * @throws FlowCutException of type Storage when it is none
      */
-    public static Optional<RunManifest> read(String id, byte[] content) {
+    public static Optional<OutputManifest> read(String id, byte[] content) {
         try {
             JsonNode node = Json.COMPACT.readTree(content);
             if (!node.isObject()) {
                 throw new IOException("not a JSON object");
             }
             return node.has("output")
-                    ? Optional.of(Json.COMPACT.treeToValue(node, RunManifest.class))
+                    ? Optional.of(Json.COMPACT.treeToValue(node, OutputManifest.class))
                     : Optional.empty();
         } catch (IOException e) {
             throw FlowCutException.storage("manifest " + id, "damaged: nothing is removed while it is there", e);
