@@ -21,7 +21,7 @@ public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
         return new ActivityStubs<>(type, options.build());
     }
 
-    /** The same for steps that take as long as a video or a job is large. Their heartbeats tell whether they hang. */
+    /** Stubs for steps that take as long as a video or a job is large. Their heartbeats tell whether they hang. */
     public static <T> ActivityStubs<T> on(String queue, Class<T> type, int heartbeatSeconds) {
         return on(queue, type, heartbeatSeconds, Duration.ofDays(30));
     }

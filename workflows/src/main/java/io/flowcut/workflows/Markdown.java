@@ -17,7 +17,7 @@ public final class Markdown {
         return code(text, SUMMARY_BYTES);
     }
 
-    /** The same for a path or a message in details, which have more room. */
+    /** Inline code for a path or a message in details, which have more room. */
     public static String longCode(String text) {
         return code(text, DETAIL_BYTES);
     }

@@ -29,7 +29,7 @@ public record Progress(
         long frames,
         long totalFrames,
         GpuUse gpu) {
-    /** The same after this use. */
+    /** This progress after this use. */
     public Progress with(GpuUse use) {
         return new Progress(stage, state, done, total, ratePerSecond, etaSeconds, frames, totalFrames, use);
     }

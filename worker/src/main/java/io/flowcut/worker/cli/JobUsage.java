@@ -41,7 +41,7 @@ record JobUsage(double requests, double activities, double events) {
     /** A workflow continues as new after about 270 activities, which takes a start and some search attributes. */
     private static final double EVENTS_OF_AN_ACTIVITY = 4.0 / 270;
 
-    /** That of a job without its videos. */
+    /** The usage of a job without its videos. */
     static JobUsage ofJob(PipelineConfig config) {
         return config.dataset().packed() ? PACKED_JOB : JOB_OF_FILES;
     }

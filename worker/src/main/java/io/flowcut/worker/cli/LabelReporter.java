@@ -34,7 +34,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
         return ExitCode.of(summary.state());
     }
 
-    /** The same for the labels of a model that was learned. */
+    /** Prints the result of a model that was learned, and returns the exit code. */
     int report(LearningJob.Learned learned) {
         OutputSummary summary = learned.summary();
         SelfTrainResult result = learned.result();
@@ -59,7 +59,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
         return ExitCode.of(result.state());
     }
 
-    /** The same for a preview. */
+    /** Prints a preview, and returns the exit code. */
     int report(PreviewJob.Previewed preview) {
         LabelJob.Labelled sample = preview.sample();
         Map<String, Object> json = json(sample.summary(), sample.report());

@@ -84,7 +84,7 @@ public record Terminal(PrintWriter out, PrintWriter err, boolean interactive, Op
         return timedLog && !line.isEmpty() ? Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line : line;
     }
 
-    /** The same after the name of the program. */
+    /** Says a line after the name of the program. */
     void note(String line) {
         say("flowcut: " + line);
     }

@@ -154,7 +154,7 @@ public final class ConfigLoader {
         return settings;
     }
 
-    /** The same for a request that only labels. */
+    /** The settings, by their keys, of a request that only labels. */
     public static Map<String, Object> asRequest(PipelineConfig config) {
         Map<String, Object> settings = asRequest(FlowCutConfig.DEFAULT.with(config));
         settings.remove("network.backbone");

@@ -41,7 +41,7 @@ public record FlowCutConfig(
         return new FlowCutConfig(pipeline, other, training, storage, models, worker, metrics, log);
     }
 
-    /** The same with another value of one setting. */
+    /** This configuration with another value of one setting. */
     public FlowCutConfig with(String key, Object value) {
         return (FlowCutConfig) ConfigSchema.rebuild(this, Map.of(key, value));
     }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * holds no code.
  */
 public record PythonCatalog(FileSystem files, Location folder) {
-    /** That of a shared store; empty where each output has a store of its own. */
+    /** The catalogue of a shared store; empty where each output has a store of its own. */
     static Optional<PythonCatalog> of(StorageConfig storage, FileSystem files) {
         return Optional.of(storage.uri())
                 .filter(uri -> !uri.isBlank())

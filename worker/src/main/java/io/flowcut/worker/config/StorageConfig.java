@@ -110,7 +110,7 @@ public record StorageConfig(
         return scratchFolder().toAbsolutePath().resolveSibling("runs").resolve(id.substring(0, 16));
     }
 
-    /** The same with the store and scratch in a folder. */
+    /** These settings with the store and scratch in a folder. */
     public StorageConfig in(Path folder) {
         String store = folder.resolve("artifacts").toString();
         String scratch = folder.resolve("scratch").toString();

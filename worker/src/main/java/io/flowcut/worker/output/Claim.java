@@ -133,7 +133,7 @@ public record Claim(Location folder, Location file, Instant renewed, Owner owner
         return folder.resolve(OutputNames.CLAIMS).resolve(name + ".json");
     }
 
-    /** That of a job on a Temporal service, unless it has been released. */
+    /** The claim of a job on a Temporal service, unless it has been released. */
     public static Optional<Claim> ofJob(FileSystem files, Location folder, String firstRun) {
         return files.stat(file(folder, firstRun)).flatMap(entry -> read(files, folder, entry));
     }

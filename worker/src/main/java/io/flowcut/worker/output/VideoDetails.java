@@ -63,7 +63,7 @@ final class VideoDetails {
         return video.kept().flatMap(VideoOrigin.Kept::ignored).isPresent() ? List.of() : Coverage.reads(video.info());
     }
 
-    /** That of a kept video, which takes no request. */
+    /** The coverage of a kept video, which takes no request. */
     private static Optional<Coverage> recorded(VideoResult video) {
         VideoInfo info = video.info();
         return video.kept()

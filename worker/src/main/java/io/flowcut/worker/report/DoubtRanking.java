@@ -64,7 +64,7 @@ public record DoubtRanking(int videos, Map<String, Integer> causes, List<Doubtfu
         return mostDoubtful.stream().flatMap(DoubtfulVideo::warnings).toList();
     }
 
-    /** The same if these are few. Otherwise, the most severe doubt of each of the first videos, and where to find the rest. */
+    /** A line for each doubt, if the doubts are few. Otherwise, the most severe doubt of each of the first videos, and where to find the rest. */
     public List<String> briefWarnings() {
         List<String> all = warnings();
         if (all.size() <= MOST_PRINTED) {

@@ -131,7 +131,7 @@ public record OutputSummary(
                 .toList();
     }
 
-    /** The same with only the first videos. */
+    /** This summary with only the first videos. */
     public OutputSummary listing(int most) {
         List<Video> first = Streams.stream(videos).limit(most).toList();
         return Settings.with(this, Map.of("videos", first));

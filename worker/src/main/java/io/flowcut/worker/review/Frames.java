@@ -42,7 +42,7 @@ final class Frames implements AutoCloseable {
         return recent.open(video);
     }
 
-    /** The same, where the frames just before one are likely to be wanted next. */
+    /** Opens a video for one thread, where the frames just before the given one are likely to be wanted next. */
     FrameSource openAt(VideoInfo video, int frame) {
         try (FrameSource frames = open(video)) {
             IntStream.rangeClosed(frame - frame % BLOCK, frame).forEach(frames::read);

@@ -75,7 +75,7 @@ record Marked(
         return masks.isEmpty() ? masks : List.of(masks.get(near), masks.get(0), masks.get(last));
     }
 
-    /** The same, with the marks of its track as that is now. */
+    /** This object, with the marks of its track as that is now. */
     Marked on(OpenVideo now) {
         List<TrackMask> present = marks(now, track, frame);
         return new Marked(video, digest, kind, track, present.isEmpty() ? marks : present, name, frame, first, end);

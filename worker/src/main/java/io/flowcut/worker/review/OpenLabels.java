@@ -135,7 +135,7 @@ final class OpenLabels {
         return revisions;
     }
 
-    /** Those of the present reading; to be used under this object's monitor. */
+    /** The stamps of the present reading; to be used under this object's monitor. */
     synchronized Stamps stamps() {
         return loaded.stamps;
     }

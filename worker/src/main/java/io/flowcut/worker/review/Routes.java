@@ -174,7 +174,7 @@ final class Routes extends Handler.Abstract {
         return new Reply(HttpStatus.OK_200, JSON, body.toByteArray());
     }
 
-    /** Those of the query, or of a POST its body. */
+    /** The arguments in the query, or in the body of a POST. */
     private static <T> T arguments(Request request, Class<T> type) {
         try {
             if (request.getMethod().equals("GET")) {

@@ -44,7 +44,7 @@ public final class Pollers {
         }
     }
 
-    /** Those of the last minutes. For the queue {@code cpu} they are those of its workflow tasks. */
+    /** The pollers of the last minutes. For the queue {@code cpu} they are those of its workflow tasks. */
     static List<PollerInfo> of(WorkflowClient client, String queue) {
         DescribeTaskQueueRequest question = DescribeTaskQueueRequest.newBuilder()
                 .setNamespace(client.getOptions().getNamespace())

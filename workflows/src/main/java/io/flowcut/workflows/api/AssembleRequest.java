@@ -24,7 +24,7 @@ public record AssembleRequest(List<String> labels, String output, Map<String, Ob
         this(labels, output, Map.of(), Optional.empty());
     }
 
-    /** The same with other settings. */
+    /** This request with other settings. */
     public AssembleRequest with(Map<String, Object> others) {
         return new AssembleRequest(labels, output, others, name);
     }

@@ -44,12 +44,12 @@ public record LabelRequest(
         this(inputs, output, Map.of(), Optional.empty(), /* replace= */ false);
     }
 
-    /** The same with other settings. */
+    /** This request with other settings. */
     public LabelRequest with(Map<String, Object> others) {
         return new LabelRequest(inputs, output, others, name, replace, append);
     }
 
-    /** The same, with the videos added to those of the output folder. */
+    /** This request, with the videos added to those of the output folder. */
     public LabelRequest appending() {
         return new LabelRequest(inputs, output, settings, name, /* replace= */ false, /* append= */ true);
     }

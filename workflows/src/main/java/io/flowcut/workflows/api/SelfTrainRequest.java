@@ -32,7 +32,7 @@ public record SelfTrainRequest(
         this(inputs, output, Map.of(), Optional.empty(), Optional.empty(), /* replace= */ false);
     }
 
-    /** The same with other settings. */
+    /** This request with other settings. */
     public SelfTrainRequest with(Map<String, Object> others) {
         return new SelfTrainRequest(inputs, output, others, name, registerAs, replace);
     }

@@ -29,7 +29,7 @@ public record TrainRequest(
         this(dataset, output, Map.of(), Optional.empty(), Optional.empty());
     }
 
-    /** The same with other settings. */
+    /** This request with other settings. */
     public TrainRequest with(Map<String, Object> others) {
         return new TrainRequest(dataset, output, others, name, registerAs);
     }

@@ -17,7 +17,7 @@ public record AugmentationConfig(double flip, double scaleMin, double scaleMax, 
         implements Strict {
     public static final AugmentationConfig DEFAULT = new AugmentationConfig(0.5, 0.8, 1.5, 0.8, 0.15);
 
-    /** The same for frames that are enlarged by a factor first. */
+    /** These settings for frames that are enlarged by a factor first. */
     public AugmentationConfig zoomed(double zoom) {
         return new AugmentationConfig(flip, zoom * scaleMin, zoom * scaleMax, copyPaste, colour);
     }

@@ -99,7 +99,7 @@ public record ClassesConfig(
     }
 
     /**
-     * The same with the classes that were read. The path of a file that is not YAML is cut to its end, for workers of 913ce73d would refuse a
+     * These settings with the classes that were read. The path of a file that is not YAML is cut to its end, for workers of 913ce73d would refuse a
      * long one as the name of a class. Only messages use it from here on.
      */
     public ClassesConfig with(ArtifactRef read) {

@@ -71,7 +71,7 @@ public record FeaturesConfig(
         return sizeIsAuto() ? "480x480" : size;
     }
 
-    /** The same under no name of a model, for keys that hold the digest of the model instead. */
+    /** These settings under no name of a model, for keys that hold the digest of the model instead. */
     public FeaturesConfig withoutModel() {
         return new FeaturesConfig("any", size, flowImage);
     }

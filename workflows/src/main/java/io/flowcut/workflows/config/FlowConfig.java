@@ -33,7 +33,7 @@ public record FlowConfig(
         return !model.equals(DIS);
     }
 
-    /** The same under no name of a model, for keys that hold the digest of the model instead. */
+    /** These settings under no name of a model, for keys that hold the digest of the model instead. */
     public FlowConfig withoutModel() {
         return new FlowConfig("any", stride, maxSide);
     }

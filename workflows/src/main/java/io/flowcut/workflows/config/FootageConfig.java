@@ -160,7 +160,7 @@ public record FootageConfig(
     }
 
     /**
-     * The same with fractions of the frame written as percent, which is how workers of every release understand them. A rectangle is in
+     * These settings with fractions of the frame written as percent, which is how workers of every release understand them. A rectangle is in
      * fractions if its numbers are at most 1, and one has a decimal point.
      */
     public FootageConfig inPercent() {
@@ -214,17 +214,17 @@ public record FootageConfig(
         return fps > 0 || !(start + end + region + ignore).isEmpty();
     }
 
-    /** The same for the frames from {@code first} to before {@code after}. */
+    /** These settings for the frames from {@code first} to before {@code after}. */
     public FootageConfig between(int first, int after) {
         return Settings.with(this, Map.of("start", first + "f", "end", after + "f"));
     }
 
-    /** The same at so many frames a second. */
+    /** These settings at so many frames a second. */
     public FootageConfig at(double rate) {
         return Settings.with(this, Map.of("fps", rate));
     }
 
-    /** The same for a channel and a slice of a stack. */
+    /** These settings for a channel and a slice of a stack. */
     public FootageConfig inPlane(int otherChannel, int otherSlice) {
         return Settings.with(this, Map.of("channel", otherChannel, "slice", otherSlice));
     }

@@ -92,7 +92,7 @@ public record PipelineConfig(
         return Settings.with(this, Map.of("matching", Settings.with(matching, Map.of("minTrackScore", 0.0))));
     }
 
-    /** The same with another way to name tracks. */
+    /** These settings with another way to name tracks. */
     public PipelineConfig with(ClassesConfig other) {
         return Settings.with(this, Map.of("classes", other));
     }
@@ -106,7 +106,7 @@ public record PipelineConfig(
         return Settings.with(this, Map.of("fixed", other));
     }
 
-    /** The same for a job that adds its videos to those of its output. */
+    /** These settings for a job that adds its videos to those of its output. */
     public PipelineConfig appending() {
         return Settings.with(this, Map.of("dataset", Settings.with(dataset, Map.of("append", true))));
     }

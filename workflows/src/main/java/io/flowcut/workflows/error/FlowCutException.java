@@ -51,7 +51,7 @@ public class FlowCutException extends RuntimeException {
         return missingModel(source, cause, null);
     }
 
-    /** The same with the failure that showed it. */
+    /** A missing model, with the failure that showed it. */
     public static FlowCutException missingModel(Object source, String cause, @Nullable Throwable thrown) {
         return new FlowCutException(ErrorType.MISSING_MODEL, source + ": " + cause, thrown);
     }

@@ -46,7 +46,7 @@ public final class RetryPolicy {
     private static final String HEARTBEAT_TIMEOUT = "TemporalTimeout:Heartbeat";
 
     /**
-     * The same for steps that are done on one host. When it is lost, the workflow begins the chunk on another one: no attempt
+     * The retries of steps that are done on one host. When it is lost, the workflow begins the chunk on another one: no attempt
      * is used up.
      */
     public static final RetryOptions ON_HOST = STANDARD.toBuilder()

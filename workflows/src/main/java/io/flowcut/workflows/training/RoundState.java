@@ -40,19 +40,19 @@ public record RoundState(
         return new RoundState(round, startedMillis, 0, empty(), 1, 0, empty(), empty(), 0, empty());
     }
 
-    /** The same after more steps. */
+    /** This state after more steps. */
     public RoundState advanced(long toStep, Optional<ArtifactRef> newCheckpoint, Optional<StepReport> lastReport) {
         return new RoundState(
                 round, startedMillis, toStep, newCheckpoint, rateScale, setbacks, last, best, stale, lastReport);
     }
 
-    /** The same after a loss that was not finite: half the rate. */
+    /** This state after a loss that was not finite: half the rate. */
     RoundState setBack() {
         return new RoundState(
                 round, startedMillis, step, checkpoint, rateScale / 2, setbacks + 1, last, best, stale, report);
     }
 
-    /** The same with the model of the present step. One without metrics takes the place of all before it. */
+    /** This state with the model of the present step. One without metrics takes the place of all before it. */
     RoundState judged(ArtifactRef files, Optional<Validation> validation) {
         TrainedModel model = new TrainedModel(step, files, validation.filter(Validation::hasMetrics));
         boolean better = model.validation().isEmpty() || model.betterThan(best);

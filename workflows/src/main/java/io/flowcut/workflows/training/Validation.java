@@ -74,13 +74,13 @@ public record Validation(
         this(step, timeMillis, ap50, ap, segments, samples, Optional.empty(), Map.of());
     }
 
-    /** The same with a score on held-back tracks. */
+    /** This validation with a score on held-back tracks. */
     public Validation scored(double heldBack) {
         return new Validation(
                 step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack), classes, leftOut, warnings);
     }
 
-    /** The same for the model of a step, at a time. */
+    /** This validation for the model of a step, at a time. */
     public Validation at(long modelStep, long millis) {
         return new Validation(modelStep, millis, ap50, ap, segments, samples, score, classes, leftOut, warnings);
     }
@@ -95,7 +95,7 @@ public record Validation(
         return score.orElse(ap);
     }
 
-    /** The same in the histories of 0.6.0 and earlier. */
+    /** The measure by which models were compared in the histories of 0.6.0 and earlier. */
     double releasedMeasure() {
         return score.orElse(ap50);
     }

@@ -38,17 +38,17 @@ public record StepStats(
         return new StepStats(step, 0, 0, seconds);
     }
 
-    /** The same, computed with these models. */
+    /** These statistics, computed with these models. */
     public StepStats with(List<ModelUse> used) {
         return new StepStats(step, computed, lost, reused, seconds, used);
     }
 
-    /** The same as part of another step. */
+    /** These statistics as part of another step. */
     public StepStats as(String other) {
         return new StepStats(other, computed, lost, reused, seconds, models);
     }
 
-    /** The same, done in vain. */
+    /** These statistics, done in vain. */
     public StepStats asLost() {
         return new StepStats(step, computed, computed, reused, seconds, models);
     }

@@ -39,7 +39,7 @@ public record VideoEnd(
         return new VideoEnd(videoId, Optional.empty(), Optional.of(failure), gpu, Optional.empty());
     }
 
-    /** The same as the answer to a job. */
+    /** This report as the answer to a job. */
     public VideoEnd of(Optional<String> asking) {
         return new VideoEnd(videoId, result, failure, gpu, asking);
     }

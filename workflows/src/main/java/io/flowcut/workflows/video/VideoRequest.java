@@ -53,7 +53,7 @@ public record VideoRequest(
         return config.with(video.prompts());
     }
 
-    /** The same for workers of this version. */
+    /** This request for workers of this version. */
     VideoRequest ofThisVersion() {
         return new VideoRequest(
                 video.withPlanVersion(PlanVersion.CURRENT),

@@ -69,7 +69,7 @@ public record VideoResult(
         return info.source().videoId();
     }
 
-    /** The same of a video that lies elsewhere now. */
+    /** This result for a video that lies elsewhere now. */
     public VideoResult at(String uri) {
         return new VideoResult(
                 info.at(uri),
@@ -130,7 +130,7 @@ public record VideoResult(
         return origin.flatMap(VideoOrigin::kept);
     }
 
-    /** The same after one more step. */
+    /** This result after one more step. */
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
         return new VideoResult(

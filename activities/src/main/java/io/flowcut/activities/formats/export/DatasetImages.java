@@ -330,7 +330,7 @@ public final class DatasetImages {
         write(output, video -> folder);
     }
 
-    /** The same, with a folder for each video. */
+    /** Writes the images with a folder for each video. */
     void write(OutputFolder output, Function<LabelledVideo, String> folder) {
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
