@@ -5,7 +5,7 @@ public interface Job<T> {
     /** Checks what the job needs, and says what the service is asked to do. */
     Submission<T> submission(JobSession session);
 
-    /** Whether it waits while another job owns its output, and is not refused. */
+    /** Whether the job waits while another job owns its output, and is not refused. */
     default boolean waitsForOwner() {
         return false;
     }

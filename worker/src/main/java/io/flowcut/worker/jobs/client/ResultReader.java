@@ -88,7 +88,11 @@ public record ResultReader(
                 labels.resolve(OutputNames.REPORT).toString());
     }
 
-    /** @param copy folder, or {@code s3://bucket/prefix}, that the labels are copied to, or were moved to */
+    /**
+     * The labels of a job, once {@link LabelDelivery} has written what their folder lacks.
+     *
+     * @param copy folder, or {@code s3://bucket/prefix}, that the labels are copied to, or were moved to
+     */
     public LabelJob.Labelled labelled(Optional<String> copy) {
         return new LabelDelivery(service, config, files, tracking, id, listener).deliver(copy);
     }

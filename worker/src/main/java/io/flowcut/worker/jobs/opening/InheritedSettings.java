@@ -44,7 +44,7 @@ public final class InheritedSettings {
     }
 
     /** Whether a setting holds for a model's labels as well. The others say how objects are found or named, which the model has learned. */
-    public static boolean holdsForAModel(String key) {
+    static boolean holdsForAModel(String key) {
         return key.matches("(footage|chunk|dataset|crf|matching|prediction)[.].*|fixed[.]count");
     }
 

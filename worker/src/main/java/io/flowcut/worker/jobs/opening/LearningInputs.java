@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * place, and always from those of its own output folder. These are applied to the prompts in a folder of its own, which is then assembled like any labels.
  * A further round keeps the videos of that folder that were only learned from.
  */
-public final class LearningInputs {
+final class LearningInputs {
     /** Release 0.3.0 left the absolute path of the prompts here, under the relative one that its run.json has. */
     private static final String PROMPTS_PLACE = OutputNames.OWN + "/prompts-place.json";
 
@@ -63,7 +63,7 @@ public final class LearningInputs {
      * @param given the labels to learn from
      * @param all the videos that the model is to label, with their prompts
      */
-    public record Opened(OpenedLabels given, OpenedLabels all) {}
+    record Opened(OpenedLabels given, OpenedLabels all) {}
 
     /**
      * @param own the videos of the inputs, with their prompts
@@ -77,7 +77,7 @@ public final class LearningInputs {
     }
 
     /** @param labels their output folder as their only input stands for the videos that were labelled into it */
-    public LearningInputs(LabellingOpener labels, FlowCutConfig worker) {
+    LearningInputs(LabellingOpener labels, FlowCutConfig worker) {
         this.labels = labels;
         this.worker = worker;
         asked = labels.asked();
@@ -87,7 +87,7 @@ public final class LearningInputs {
         given = output.resolve(OutputNames.GIVEN);
     }
 
-    public Opened open(PipelineConfig settings) {
+    Opened open(PipelineConfig settings) {
         // The output folder that is learned from, if the prompts name one or there are none.
         String path = settings.prompts().path();
         Optional<Location> source =

@@ -106,7 +106,7 @@ public record Executions(WorkflowClient client) {
         return first.isEmpty() ? run.getExecution().getRunId() : first;
     }
 
-    public static <T> T guarded(String id, String trouble, Supplier<T> call) {
+    static <T> T guarded(String id, String trouble, Supplier<T> call) {
         try {
             return call.get();
         } catch (WorkflowException | StatusRuntimeException e) {
