@@ -25,7 +25,7 @@ final class ConfigOptions {
             description =
                     "best: better masks from SAM 2.1, which takes longer. paper: the paper's method and networks, for a"
                             + " GPU; paper-medium and paper-light are cheaper forms of it. paper-experiment: all three stages of the paper, with self-train; paper-cpu: the same for a CPU (docs/paper.md)."
-                            + " All need a download (docs/models.md)."
+                            + " All but paper-cpu need a download (docs/models.md)."
                             + " Other settings override the preset.")
     private Preset preset;
 
