@@ -2,7 +2,7 @@ site_name: FlowCut
 site_dir: target/site
 strict: true
 use_directory_urls: false
-# The hook adds the pages outside docs/, and takes the navigation from docs/README.md.
+# The hook adds the pages outside docs/ and the help of the commands, and takes the navigation from docs/README.md.
 hooks:
   - tools/docs/site_hooks.py
 theme:

@@ -2,6 +2,7 @@
 
 import posixpath
 import re
+import subprocess
 from pathlib import Path
 
 from mkdocs.config.defaults import MkDocsConfig
@@ -11,6 +12,9 @@ from mkdocs.structure.pages import Page
 
 ROOT = Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
+# Only the site has this page. It comes first in its group of the index.
+COMMANDS = "docs/commands.md"
+GROUP_OF_COMMANDS = "Reference"
 # The path of a relative link, without its anchor.
 LINK = re.compile(r"(?<=\]\()[^):#\s]+(?=[)#])")
 AS_THEY_ARE = (".md", ".png", ".jpg", ".svg")
@@ -27,10 +31,22 @@ def on_config(config: MkDocsConfig) -> None:
         pages = {
             title: target(INDEX, link) for title, link in re.findall(r"^- \[(.+?)\]\((.+?)\)", group, re.MULTILINE)
         }
-        config.nav.append({group.splitlines()[0]: [{title: page} for title, page in pages.items()]})
+        heading = group.splitlines()[0]
+        if heading == GROUP_OF_COMMANDS:
+            pages = {"Commands": COMMANDS, **pages}
+        config.nav.append({heading: [{title: page} for title, page in pages.items()]})
         unlisted -= set(pages.values())
     if unlisted:
         raise PluginError(f"{INDEX} does not list {', '.join(sorted(unlisted))}")
+
+
+def commands() -> str:
+    """The help of all commands as a page. The launcher builds the program if its sources have changed."""
+    sections = subprocess.run([ROOT / "flowcut", "--markdown"], check=True, stdout=subprocess.PIPE, text=True).stdout
+    return (
+        "# Commands\n\nThis page is generated from `flowcut COMMAND --help`. "
+        "[Settings](configuration.md) and [exit codes](operations.md#exit-codes) have their own pages.\n" + sections
+    )
 
 
 def listing(path: Path) -> str:
@@ -46,8 +62,9 @@ def shown(path: str) -> str:
 
 
 def on_files(files: Files, config: MkDocsConfig) -> Files:
-    """The theme's files, and all that can be reached from the index. MkDocs reports a link to anything else."""
+    """The theme's files, the commands, and all that the index leads to. MkDocs reports a link to anything else."""
     site = Files([file for file in files if file.src_dir != config.docs_dir])
+    site.append(File.generated(config, COMMANDS, content=commands()))
     waiting = [INDEX]
     while waiting:
         path = waiting.pop()
@@ -67,4 +84,8 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
 
 
 def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
-    return markdown if page.file.generated_by else LINK.sub(lambda link: shown(link[0]), markdown)
+    if page.file.generated_by:
+        return markdown
+    if any(target(page.file.src_uri, link) == COMMANDS for link in LINK.findall(markdown)):
+        raise PluginError(f"{page.file.src_uri} links to {COMMANDS}, which GitHub lacks; point to --help instead")
+    return LINK.sub(lambda link: shown(link[0]), markdown)

@@ -40,15 +40,35 @@ final class ConfigCommand extends BaseCommand {
             "storage.uri",
             "models.device");
 
+    /** The settings that only presets, ablations or compatibility set. The manual has a separate table for them. */
+    static final Set<String> RARE = Set.of(
+            "flow.stride",
+            "flow.maxSide",
+            "features.size",
+            "features.flowImage",
+            "ncut.alpha",
+            "ncut.tau",
+            "ncut.maxMasks",
+            "ncut.minArea",
+            "crf.iterations",
+            "crf.maxSide",
+            "crf.minScore",
+            "matching.minIou",
+            "matching.minMaskScore",
+            "instances.without",
+            "assembly.pairsOnly",
+            "network.head",
+            "network.queries",
+            "network.published",
+            "training.recipe");
+
     @Option(names = "--common", description = "Print only the dozen settings that most people change.")
     private boolean common;
 
     @Mixin
     private ConfigOptions config;
 
-    @Option(
-            names = "--markdown",
-            description = "Print a Markdown table instead: key, default, allowed values, meaning.")
+    @Option(names = "--markdown", description = "Print Markdown tables instead: key, default, allowed values, meaning.")
     private boolean markdown;
 
     @Option(names = "--json", description = "Print the effective values as one line of JSON instead.")
@@ -60,7 +80,7 @@ final class ConfigCommand extends BaseCommand {
         if (json) {
             terminal().json(ConfigSchema.sections(keys));
         } else if (markdown) {
-            printTable(shown(FlowCutConfig.DEFAULT));
+            printTables(shown(FlowCutConfig.DEFAULT));
         } else {
             printYaml(keys);
         }
@@ -82,6 +102,17 @@ final class ConfigCommand extends BaseCommand {
             // A single-quoted scalar takes every character as it is, except the quote.
             Object value = key.value() instanceof String text ? "'" + text.replace("'", "''") + "'" : key.value();
             println("  " + key.name() + ": " + value);
+        }
+    }
+
+    private void printTables(List<ConfigKey> defaults) {
+        printTable(defaults.stream().filter(key -> !RARE.contains(key.key())).toList());
+        List<ConfigKey> rare =
+                defaults.stream().filter(key -> RARE.contains(key.key())).toList();
+        if (!rare.isEmpty()) {
+            printf("%n## Settings for presets, ablations and compatibility%n%n");
+            printf("You rarely set these yourself, but they are accepted like all others.%n%n");
+            printTable(rare);
         }
     }
 

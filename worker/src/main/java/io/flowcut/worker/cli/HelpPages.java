@@ -65,6 +65,18 @@ final class HelpPages {
         program.setHelpSectionMap(sections);
     }
 
+    /** The help of a command and of all commands below it, each under a heading. */
+    static String markdown(CommandLine command) {
+        String help = command.getUsageMessage(Help.Ansi.OFF).replaceAll("(?m) +$", "");
+        StringBuilder page = new StringBuilder(
+                "\n## " + command.getCommandSpec().qualifiedName() + "\n\n```text\n" + help + "```\n");
+        command.getSubcommands().values().stream()
+                .distinct()
+                .filter(below -> !below.getCommandSpec().usageMessage().hidden())
+                .forEach(below -> page.append(markdown(below)));
+        return page.toString();
+    }
+
     /** As it is: an example that is wrapped cannot be copied. */
     private static String footer(Help help) {
         String[] lines = help.commandSpec().usageMessage().footer();

@@ -70,6 +70,12 @@ public final class RootCommand extends BaseCommand {
             description = "Log everything, and print stack traces of errors.")
     boolean debug;
 
+    @Option(
+            names = "--markdown",
+            hidden = true,
+            description = "Print the help of all commands as Markdown, for the manual's site.")
+    private boolean markdown;
+
     private RootCommand(Terminal terminal, Map<String, String> environment, Pipeline pipeline) {
         this.terminal = terminal;
         this.environment = Map.copyOf(environment);
@@ -117,7 +123,10 @@ public final class RootCommand extends BaseCommand {
 
     @Override
     void execute() {
-        throw misused("a command is missing, such as demo or label (flowcut --help lists them)");
+        if (!markdown) {
+            throw misused("a command is missing, such as demo or label (flowcut --help lists them)");
+        }
+        printf("%s", HelpPages.markdown(commandLine(terminal, environment, pipeline)));
     }
 
     /** Versions of everything that labels depend on. */

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -122,28 +121,30 @@ class CommandLineTest extends CommandTest {
     }
 
     @Test
-    void theManualHasTheHelpOfAllCommands() throws IOException {
-        Terminal nowhere = new Terminal(new PrintWriter(err), new PrintWriter(err), false);
-        String page =
-                "# Commands\n\nThis page is generated from `flowcut COMMAND --help`. [Settings](configuration.md) and [exit codes](operations.md#exit-codes) have their own pages.\n"
-                        + helpOf(RootCommand.commandLine(nowhere, Map.of(), pipeline));
-        Path manual = Path.of("..", "docs", "commands.md");
-        if (Boolean.getBoolean("flowcut.record")) {
-            Files.writeString(manual, page);
-        }
-        assertThat(manual)
-                .as("after a change of the help, run this test with -Dflowcut.record=true")
-                .hasContent(page);
+    void rareSettingsHaveATableOfTheirOwnAndAreAccepted() {
+        succeed("config", "--markdown");
+        String[] tables = out.toString().split("## Settings for presets", -1);
+        assertThat(tables).hasSize(2);
+        assertThat(ConfigCommand.RARE).allSatisfy(key -> {
+            assertThat(tables[0]).doesNotContain("| `" + key + "` |");
+            assertThat(tables[1]).contains("| `" + key + "` |");
+        });
+        succeed("config", "--json", "--set", "ncut.maxMasks=5");
+        assertThat(lastLine()).contains("\"maxMasks\":5");
     }
 
-    private static String helpOf(CommandLine command) {
-        return "\n## " + command.getCommandSpec().qualifiedName() + "\n\n```text\n"
-                + command.getUsageMessage(CommandLine.Help.Ansi.OFF).replaceAll("(?m) +$", "") + "```\n"
-                + command.getSubcommands().values().stream()
-                        .distinct()
-                        .filter(one -> !one.getCommandSpec().usageMessage().hidden())
-                        .map(CommandLineTest::helpOf)
-                        .collect(Collectors.joining());
+    @Test
+    void theSiteGetsTheHelpOfAllCommands() {
+        succeed("--markdown");
+        Terminal nowhere = new Terminal(new PrintWriter(err), new PrintWriter(err), false);
+        assertHasHelp(out.toString(), RootCommand.commandLine(nowhere, Map.of(), pipeline));
+        assertThat(out.toString()).contains("\n## flowcut dataset assemble\n", "--learn-from=PATH");
+    }
+
+    private static void assertHasHelp(String page, CommandLine command) {
+        String name = command.getCommandSpec().qualifiedName();
+        assertThat(page).containsOnlyOnce("\n## " + name + "\n\n```text\nUsage: " + name + " ");
+        command.getSubcommands().values().forEach(below -> assertHasHelp(page, below));
     }
 
     @Test
