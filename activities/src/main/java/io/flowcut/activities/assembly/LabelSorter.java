@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  *   <li>All else is <i>doubtful</i>: also what only the copy has, and the place of a track that is lost for a moment.
  * </ul>
  *
- * <p>What a person gave or checked is confirmed, and what a person deleted is refuted.
+ * <p>What a person gave or checked is confirmed, and what a person deleted is refuted. Scores count relative to the best one of the video, and none
+ * below {@code assembly.minScore} is good or fair.
  */
 final class LabelSorter {
 

@@ -7,7 +7,8 @@ import java.util.Map;
 
 /**
  * Non-maximum suppression as ONNX operators, so that a served model returns each object once. Where the head predicts boxes, these are
- * compared first, which separates neighbours better and leaves only a few masks to compute.
+ * compared first, which separates neighbours better and leaves only a few masks to compute. The score of an instance is the product of its
+ * objectness, its quality and the mean probability of its mask.
  */
 record MaskNms(SoloRecipe.Suppression limits) {
 

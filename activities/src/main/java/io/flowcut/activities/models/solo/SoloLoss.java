@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /**
  * The loss of {@link SoloHead}. It needs no matching: a patch belongs to the object that covers it. All patches learn objectness, those on
  * objects learn their class, box and quality, and a random few of these learn their object's mask. Corrected objects weigh more than pseudo-labels.
+ * Where the head predicts boxes, the quality to learn is the IoU of a patch's box times the square root of its label's score.
  *
  * <p>Pseudo-labels miss objects. So a confident patch that no label touches is not penalised (DropLoss of Wang et al., Cut and Learn for
  * Unsupervised Object Detection and Instance Segmentation, CVPR 2023), nor is one that {@linkplain ObjectLikeness looks like}
