@@ -42,9 +42,8 @@ PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md",
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|(?P<continues>run in the same shell)|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
 COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo |mkdir |mv |kill |yolo )")
 SECONDS = 600
-# The pages that use what another one than README.md leaves: SAM, labels in S3, and a model.
-BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/detectors.md", "docs/services.md": "docs/cluster.md",
-             "docs/using-models.md": "docs/training.md"}
+# The pages that use what another one than README.md leaves: SAM, and labels in S3.
+BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/detectors.md", "docs/mlflow.md": "docs/cluster.md"}
 # Java hashes and decrypts large models quickly only with its optimising compiler.
 WITH_LARGE_MODELS = ("classes.md", "detectors.md", "models.md", "prompts.md")
 

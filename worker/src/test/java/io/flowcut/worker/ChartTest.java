@@ -60,7 +60,7 @@ class ChartTest {
     void everyCommandLineOfTheChartIsUnderstood() throws IOException {
         JsonNode commands = json("test/testdata/commands.json");
         assertThat(commands.size()).isGreaterThan(15);
-        String manual = Files.readString(Path.of("..", "docs", "services.md"))
+        String manual = Files.readString(Path.of("..", "docs", "operations.md"))
                 + Files.readString(Path.of("..", "docs", "security.md"));
         for (JsonNode command : commands) {
             String from = command.get("from").asText();
