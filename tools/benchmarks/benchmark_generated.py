@@ -1,7 +1,8 @@
-"""Draws three small sets with ground truth, one for each way in which the default finds objects,
-and one in which only the camera moves."""
+"""Draws small sets with ground truth: one for each way in which the default finds objects, one of lorries before a
+dash camera, and one in which only the camera moves."""
 
 import shutil
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -9,6 +10,8 @@ import cv2
 import numpy as np
 from numpy.typing import NDArray
 from PIL import Image
+
+import benchmark_road
 
 FRAMES = 24
 
@@ -31,7 +34,8 @@ SCENES = {
     "generated-fixed": Scene(432, 240, pan=0, columns=2, rows=2, radii=(14, 8)),
 }
 PARALLAX = "generated-parallax"
-GENERATED = (*SCENES, PARALLAX)
+ROAD = "generated-road"
+GENERATED = (*SCENES, ROAD, PARALLAX)
 
 
 def texture(random: np.random.RandomState, width: int, height: int, colour: tuple[int, ...]) -> NDArray[np.uint8]:
@@ -69,6 +73,15 @@ def draw(scene: Scene, video: Path, masks: Path) -> None:
     writer.release()
 
 
+def draw_road(lorry: benchmark_road.Lorry, video: Path, masks: Path) -> None:
+    size = benchmark_road.WIDTH, benchmark_road.HEIGHT
+    writer = cv2.VideoWriter(str(video), cv2.VideoWriter.fourcc(*"FFV1"), 24, size)
+    for frame, (image, labels) in enumerate(benchmark_road.drive(lorry, partial(texture, np.random.RandomState(0)))):
+        writer.write(image)
+        Image.fromarray(labels).convert("P").save(masks / f"{frame:05d}.png")
+    writer.release()
+
+
 def draw_parallax(video: Path) -> None:
     """A camera slides past a far wall, a floor that comes nearer at the bottom, and a hedge that stands on it."""
     width, height, horizon, foot = 432, 240, 100, 215
@@ -91,17 +104,20 @@ def draw_parallax(video: Path) -> None:
 
 
 def write_generated(name: str, to: Path) -> Path:
-    """Writes one of the GENERATED as a set of one clip, unless that was done before."""
+    """Writes one of the GENERATED as a set of clips, unless that was done before."""
     if to.exists():
         return to
     unfinished = to.with_suffix(".part")
     if unfinished.exists():
         shutil.rmtree(unfinished)
-    videos, masks = unfinished / "Videos", unfinished / "Annotations" / name
-    videos.mkdir(parents=True)
-    masks.mkdir(parents=True)
-    if name == PARALLAX:
-        draw_parallax(videos / f"{name}.mkv")
-    else:
-        draw(SCENES[name], videos / f"{name}.mkv", masks)
+    (unfinished / "Videos").mkdir(parents=True)
+    for clip in benchmark_road.LORRIES if name == ROAD else [name]:
+        video, masks = unfinished / "Videos" / f"{clip}.mkv", unfinished / "Annotations" / clip
+        masks.mkdir(parents=True)
+        if name == ROAD:
+            draw_road(benchmark_road.LORRIES[clip], video, masks)
+        elif name == PARALLAX:
+            draw_parallax(video)
+        else:
+            draw(SCENES[name], video, masks)
     return unfinished.rename(to)

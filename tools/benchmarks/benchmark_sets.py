@@ -7,7 +7,7 @@ from collections import defaultdict
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from benchmark_generated import PARALLAX, SCENES
+from benchmark_generated import PARALLAX, ROAD, SCENES
 from measure import flowcut, result
 
 # In place of a clip's name: the whole set.
@@ -42,7 +42,7 @@ SETS = {
     **dict.fromkeys(("scenes", "fixed", "grey"), (UNION,)),
     **dict.fromkeys(("animals", "robots", "nuclei"), (CENTRE_HOTA,)),
     "cells": (MASK_HOTA,),
-    **dict.fromkeys(SCENES, (J,)),
+    **dict.fromkeys((*SCENES, ROAD), (J,)),
     **dict.fromkeys(("still", PARALLAX), (EMPTY_FRAMES,)),
 }
 

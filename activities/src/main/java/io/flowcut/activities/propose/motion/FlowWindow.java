@@ -83,6 +83,16 @@ final class FlowWindow {
                 .toList();
     }
 
+    /** The column at which a cell has arrived; NaN if it was lost. */
+    double arrivalX(int cell) {
+        return places[2 * cell];
+    }
+
+    /** The row at which a cell has arrived; NaN if it was lost. */
+    double arrivalY(int cell) {
+        return places[2 * cell + 1];
+    }
+
     /** The scene that fits the cells outside a mask. */
     Optional<RigidScene> scene(Plane objects) {
         return RigidScene.of(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log-odds that two clusters of trajectories are one object, by motion and appearance. They come from the mean over all edges between
  * neighbouring trajectories (Brox and Malik, Object Segmentation by Long Term Analysis of Point Trajectories, ECCV 2010). Lengths are in cells of
- * the flow.
+ * the flow. The term of appearance separates two people who sit side by side, and that of speed a dancer from the spectators.
  */
 record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
     /** Distances within which two points touch, are compared by their motion, and are compared by their instance embeddings. */

@@ -8,13 +8,14 @@ import java.util.List;
 
 /**
  * Tells which tracks of motion lie on the still scene, such as a hedge that only parallax moves. A track keeps a share of its score
- * for the best reason to take it for an object, and is left out if that is less than {@code matching.minTrackScore}:
+ * for the best reason to take it for an object, and is left out if that is less than {@code matching.minTrackScore}. Otherwise its
+ * score stays as it was. The reasons are:
  *
  * <ul>
- *   <li>It moves: it departs from a rigid scene, or the flow cannot follow it. What has little objectness must depart further,
+ *   <li>It moves: it departs from a rigid scene, or the flow cannot follow it, as on water. What has little objectness must depart further,
  *       since the flow errs most on plain or glossy walls and floors.
- *   <li>It has the objectness of a whole, clear object. A vehicle that drives along with the camera stays on its epipolar lines, so
- *       nothing else tells it from the scene.
+ *   <li>It has the objectness of a whole, clear object. A vehicle that keeps its distance from the camera looks like a still thing
+ *       far away, so nothing else tells it from the scene.
  *   <li>It has some objectness while another object moves, as a person has who waits among others.
  * </ul>
  *

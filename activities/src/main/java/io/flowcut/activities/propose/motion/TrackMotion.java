@@ -41,7 +41,7 @@ final class TrackMotion {
     private final List<DoubleSummaryStatistics> objectness = new ArrayList<>();
 
     /**
-     * @param departure as {@link RigidScene#departure} has it; empty where the flow could not follow the track or its background, or the shot is too short
+     * @param departure the larger of {@link RigidScene#departure} and {@link Looming#departure}; empty where the flow could not follow the track or its background, or the shot is too short
      * @param objectness the mean under its masks; empty where none of their frames has any
      */
     record Measured(Track track, OptionalDouble departure, OptionalDouble objectness) {}
@@ -102,11 +102,15 @@ final class TrackMotion {
         List<Rle> cells = here.stream()
                 .map(seen -> view.inView(seen.pixels()).resized(grid.width(), grid.height()))
                 .toList();
-        window.scene(plane(Rle.union(cells)).dilated(1)).ifPresent(scene -> {
+        Plane objects = plane(Rle.union(cells));
+        window.scene(objects.dilated(1)).ifPresent(scene -> {
+            Looming looming = new Looming(window, objects);
             for (int i = 0; i < here.size(); i++) {
-                List<Match> points = window.matches(plane(cells.get(i))::has);
+                Plane own = plane(cells.get(i));
+                List<Match> points = window.matches(own::has);
                 if (!points.isEmpty()) {
-                    departures.get(here.get(i).index()).add(scene.departure(points));
+                    double alongAxis = looming.departure(own, cells.get(i).box());
+                    departures.get(here.get(i).index()).add(Math.max(scene.departure(points), alongAxis));
                 }
             }
         });
