@@ -10,7 +10,7 @@ import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.global.opencv_video;
 import org.bytedeco.opencv.opencv_core.Mat;
 
-/** Finds the pose of frames towards a reference, for a camera that trembles or is knocked. Not thread-safe. */
+/** Finds the pose of frames towards a reference, for a camera that trembles or is knocked. Masks keep the coordinates of their own frame. Not thread-safe. */
 final class Alignment {
     private static final int MOST_CORNERS = 60;
 

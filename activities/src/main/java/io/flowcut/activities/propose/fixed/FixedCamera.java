@@ -26,10 +26,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Chooses the shots of a video that get background subtraction, and keeps what is known of each in the store. */
+/**
+ * Chooses the shots of a video that get background subtraction, and keeps what is known of each in the store. A long shot that changes too much for one
+ * background is still chosen if the camera is nearly always still, and most of its windows pass the {@link Verdict}.
+ */
 record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgress progress) {
     /** Part of the keys of stored verdicts and scenes. */
-    static final int VERSION = 6;
+    static final int VERSION = 7;
 
     /** A shot with less of both is over before its objects have left their places, so its background is never seen. */
     private static final double BRIEF_SECONDS = 0.5;

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 /**
  * Finds the ground that a passing light, such as a car's beam, brightens in a region of change. Light has a soft edge, and multiplies the
  * ground's texture without hiding it. An object has an outline and hides the texture, and a glowing cell has no texture behind it.
+ * On a ground without texture, light cannot be told from an object.
  *
  * @param frame a box of the frame around the region
  * @param background the same box of the background

@@ -68,7 +68,7 @@ record SecondOpinion(InstanceNetwork network) {
         }
         // The network does not know many things that a laboratory films, so its silence does not count against a good
         // verdict.
-        boolean supported = scene.verdict().suits() || agreed > AGREEMENT * all;
+        boolean supported = scene.verdict().suitsByItself() || agreed > AGREEMENT * all;
         return supported && pieces <= MOST_PIECES * all;
     }
 

@@ -32,6 +32,10 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     /** The factor by which a close verdict may miss these limits. */
     private static final double CLOSE = 1.75;
 
+    /** The share of its limit above which the unsteadiness passes only narrowly, and the mixture from which objects are many-coloured. */
+    private static final double NARROW = 0.8;
+
+    private static final double MANY_COLOURED = 0.1;
     /** That fewer objects stay for a whole shot says nothing. */
     private static final int FEWEST_OF_POPULATION = 3;
 
@@ -89,8 +93,16 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     }
 
     boolean suits() {
-        boolean population = turnover < MOST_TURNOVER && unsteadiness < 2 * MOST_UNSTEADINESS;
-        return isSteady() && (mixture < MOST_MIXTURE || unsteadiness < MOST_UNSTEADINESS || population);
+        return isSteady() && (mixture < MOST_MIXTURE || unsteadiness < MOST_UNSTEADINESS || hasSteadyNumber());
+    }
+
+    /** Whether it needs no confirmation. Many-coloured objects fall into pieces, whose areas may be nearly steady if there are many of them. */
+    boolean suitsByItself() {
+        return suits() && (mixture < MANY_COLOURED || unsteadiness < NARROW * MOST_UNSTEADINESS || hasSteadyNumber());
+    }
+
+    private boolean hasSteadyNumber() {
+        return turnover < MOST_TURNOVER && unsteadiness < 2 * MOST_UNSTEADINESS;
     }
 
     /** Whether each object differs from a quiet background in one direction of colour. */
