@@ -40,6 +40,7 @@ from typing import Any
 
 import benchmark_scores
 from benchmark_copies import COPIES
+from benchmark_doubts import doubts
 from benchmark_flow import FLOWS, compare_flow
 from benchmark_generated import GENERATED
 from benchmark_loop import loop, street_loop
@@ -209,6 +210,7 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{f"sample-{kind}": partial(script, "sampling", kind) for kind in ("recording", "scenes")},
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     **{f"flow-{flow}": partial(compare_flow, flow) for flow in FLOWS},
+    "doubts": doubts,
     "davis17-paper": paper,
     "paired-speed": paired_speed,
     "loop": loop,

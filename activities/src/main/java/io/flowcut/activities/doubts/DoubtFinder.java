@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs the checks that suit the way a video was labelled. It reads the tracks once, and keeps only a few numbers for each frame.
+ * Tracks that a person prompted or checked are never doubted.
  *
  * @param video the whole video, as its proposers have described it
  * @param proposers those that have worked on it, the strongest first
@@ -40,7 +41,7 @@ public record DoubtFinder(
         List<String> advice,
         StepProgress progress) {
     /** To be raised when a check or its words change. */
-    private static final int VERSION = 8;
+    private static final int VERSION = 9;
 
     private static final String FOR_SMALL_OBJECTS = "The objects are small, and --region around them enlarges them";
 

@@ -4,8 +4,10 @@ import io.flowcut.activities.video.View;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Counts the tracks that have some flaw. Good labels have a few of them too, so only a large share is a finding. */
@@ -22,6 +24,8 @@ final class FlawedTracks {
     private static final double LOW_SCORE = 0.7;
 
     private static final double LOW_SCORE_OF_FIXED_CAMERA = 0.5;
+    /** Small objects come from tiled inference, whose correct tracks score lower than those of motion by about this much. */
+    private static final double HANDICAP_OF_SMALL = 0.2;
 
     /** Share of the masks of a motionless track that lie in one place. Passing objects disturb the others. */
     private static final double UNMOVED = 0.9;
@@ -38,6 +42,9 @@ final class FlawedTracks {
     private final Cause cause;
     private final String flaw;
     private final Predicate<TrackSummary> hasFlaw;
+    /** The score of a track on the scale on which it is judged. */
+    private final ToDoubleFunction<TrackSummary> score;
+
     private final BitSet frames = new BitSet();
     private int tracks;
     private int flawedTracks;
@@ -46,6 +53,12 @@ final class FlawedTracks {
     private double sumOfScores;
 
     private FlawedTracks(Cause cause, String flaw, Predicate<TrackSummary> hasFlaw) {
+        this(cause, flaw, hasFlaw, TrackSummary::score);
+    }
+
+    private FlawedTracks(
+            Cause cause, String flaw, Predicate<TrackSummary> hasFlaw, ToDoubleFunction<TrackSummary> score) {
+        this.score = score;
         this.cause = cause;
         this.flaw = flaw;
         this.hasFlaw = hasFlaw;
@@ -57,7 +70,6 @@ final class FlawedTracks {
      * @param afterPauses the frames of the view that begin a burst of photographs
      */
     static List<FlawedTracks> ofEachFlaw(VideoInfo video, View view, int[] afterPauses) {
-        double lowScore = video.fixedCamera().isEmpty() ? LOW_SCORE : LOW_SCORE_OF_FIXED_CAMERA;
         int shortest = Math.min(SHORT, view.frames() / (afterPauses.length + 1) / 2);
         return List.of(
                 new FlawedTracks(
@@ -68,11 +80,23 @@ final class FlawedTracks {
                         Cause.MOTIONLESS_TRACKS,
                         "the mask never moves",
                         track -> track.length() >= LASTING && track.unmoved() >= UNMOVED * track.length()),
-                new FlawedTracks(Cause.LOW_SCORES, "the score is below " + lowScore, track -> track.score() < lowScore),
+                ofLowScores(video),
                 new FlawedTracks(
                         Cause.UNSTEADY_MASKS,
                         "the size of the mask often jumps",
                         track -> track.length() >= LASTING && track.jumps() >= JUMPING * track.length()));
+    }
+
+    private static FlawedTracks ofLowScores(VideoInfo video) {
+        boolean byMotion = video.fixedCamera().isEmpty();
+        double low = byMotion ? LOW_SCORE : LOW_SCORE_OF_FIXED_CAMERA;
+        ToDoubleFunction<TrackSummary> score =
+                track -> track.score() + (byMotion && track.small() ? HANDICAP_OF_SMALL : 0);
+        String flaw = "the score is below " + low
+                + (byMotion
+                        ? String.format(Locale.ROOT, ", or below %.1f for a small object", low - HANDICAP_OF_SMALL)
+                        : "");
+        return new FlawedTracks(Cause.LOW_SCORES, flaw, track -> score.applyAsDouble(track) < low, score);
     }
 
     Cause cause() {
@@ -82,7 +106,7 @@ final class FlawedTracks {
     void add(TrackSummary track) {
         tracks++;
         masks += track.length();
-        sumOfScores += track.score() * track.length();
+        sumOfScores += score.applyAsDouble(track) * track.length();
         if (track.length() > 0 && !track.isChecked() && hasFlaw.test(track)) {
             flawedTracks++;
             flawedMasks += track.length();

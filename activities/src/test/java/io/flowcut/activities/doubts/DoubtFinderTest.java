@@ -216,6 +216,15 @@ class DoubtFinderTest {
     }
 
     @Test
+    void aSmallObjectIsDoubtedOnlyAtALowerScore() {
+        Track small = track(0, FRAMES, frame -> square(30 + frame, 40, 6));
+
+        assertThat(causes(WALKER.scored(0.55))).contains("lowScores");
+        assertThat(causes(small.scored(0.55))).doesNotContain("lowScores");
+        assertThat(causes(small.scored(0.4))).contains("lowScores");
+    }
+
+    @Test
     void aWeakTrackBesideASureOneIsTolerated() {
         assertThat(causes(WALKER.scored(0.9), WALKER.scored(0.6))).isEmpty();
     }
