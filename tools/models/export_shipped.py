@@ -171,7 +171,7 @@ def calibrate(graph: onnx.GraphProto) -> None:
 
 
 def export_instances(model: Path, out: Path) -> None:
-    """Keeps the head alone, which takes images of any size. Its weights go with it, for context.py."""
+    """Keeps the head alone, which takes images of any size. Trainings start from the weights beside it."""
     whole = onnx.load(model / "model.onnx")
     shapes: dict[str, list[int | str]] = {
         "head_images": [1, 3, "height", "width"],

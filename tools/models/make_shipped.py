@@ -182,7 +182,7 @@ def main(given: list[str]) -> None:
     except subprocess.CalledProcessError as error:
         raise SystemExit(f"{error.cmd[0]}: failed with exit code {error.returncode}") from error
     if options.install:
-        shutil.copytree(networks, SHIPPED, ignore=shutil.ignore_patterns("*.safetensors", "golden"), dirs_exist_ok=True)
+        shutil.copytree(networks, SHIPPED, ignore=shutil.ignore_patterns("golden"), dirs_exist_ok=True)
 
 
 if __name__ == "__main__":

@@ -36,6 +36,7 @@ import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.tokens.TokenNetwork;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.objects.Embedding;
@@ -134,7 +135,7 @@ public final class Benchmark {
 
     /** @param runtime has no network loaded; the caller closes it */
     public Result run(ShippedModel model, ModelRuntime runtime) {
-        return model == ShippedModel.INSTANCES
+        return ShippedSet.of(model).instances() == model
                 ? runHead(runtime.network(model), runtime)
                 : measure(runtime, Engines.ONNX_RUNTIME, () -> new Work(1, true, call(model, runtime)));
     }
@@ -241,12 +242,13 @@ public final class Benchmark {
     }
 
     private Supplier<float[]> call(ShippedModel model, ModelRuntime runtime) {
-        if (model == ShippedModel.OBJECTNESS) {
-            ObjectnessNetwork backbone = new ObjectnessNetwork(runtime);
+        ShippedSet set = ShippedSet.of(model);
+        if (set.objectness() == model) {
+            ObjectnessNetwork backbone = new ObjectnessNetwork(runtime, set);
             return () -> backbone.tokens(List.of(frame), ROWS, COLUMNS).values();
         }
         ImageTensor images = new ImageTensor(model.card().input());
-        FusionNetwork fusion = new FusionNetwork(runtime);
+        FusionNetwork fusion = new FusionNetwork(runtime.network(model));
         float[] plane = Arrays.copyOf(images.of(List.of(frame), 144, 256).values(), 144 * 256);
         return () -> fusion.process(Collections.nCopies(CUES, plane), 256, 144);
     }

@@ -14,6 +14,7 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
+import io.flowcut.activities.track.ExtentSmoothing.CameraStep;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -46,6 +47,7 @@ final class KeyFrameTracking {
     private final TrackSheet given;
 
     private final IntStream.Builder keys = IntStream.builder();
+    private final List<CameraStep> cameras = new ArrayList<>();
 
     /** The key frames, by their indices, in which only some objects were looked for. */
     private final BitSet partial = new BitSet();
@@ -106,6 +108,9 @@ final class KeyFrameTracking {
                 }
             }
             Motion motion = new Motion(new FlowPair(FlowPath.chain(since, FlowPair::forward), back), camera);
+            int width = waiting.width();
+            int columns = motion.flow().any().map(FlowField::width).orElse(width);
+            cameras.add(new CameraStep(camera, (double) columns / width));
             tracker.add(new FrameObjects(tracked++, waiting.width(), waiting.height(), open), motion);
         }
     }
@@ -140,12 +145,12 @@ final class KeyFrameTracking {
         track();
         List<Track> tracks = new ArrayList<>(given.tracks());
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
+        int[] keyFrames = keys.build().toArray();
+        ExtentSmoothing smoothing = new ExtentSmoothing(keyFrames, cameras);
         for (Track track : tracker.finish()) {
-            tracks.add(track.numbered(++last));
+            tracks.add((rules.smoothsExtents() ? smoothing.process(track, spill) : track).numbered(++last));
         }
-        // Prompts say themselves where an object is hidden.
-        int maxGap = rules.prompts() ? 1 : config.maxGap();
-        return new MaskInterpolation(keys.build().toArray(), partial, frames, maxGap, rules.keepsUnlinked())
+        return new MaskInterpolation(keyFrames, partial, frames, rules.longestFilled(config), rules.keepsUnlinked())
                 .process(tracks, motions, spill);
     }
 

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  *       holds several individuals is divided among them ({@link Contacts}).
  *   <li>The tracklets are checked where they have met ({@link Crossings}), and joined where an object was not seen for a while
  *       ({@link TrackletLinker}), or has passed behind something ({@link Tracklet#isPartOfOneWith}). With a count, they end as so many
- *       {@link Individuals}.
+ *       {@link Individuals}. {@code matching.relinkGap=0} switches the joining off.
  * </ol>
  *
  * <p>A shot may last for days. So the second step is also taken every thousand frames, and what lies further back than a link can reach

@@ -128,6 +128,23 @@ public record TrackingRules(
         return input == Input.SMALL_OBJECTS;
     }
 
+    /** The masks that SAM makes of a detector's boxes are steady already. */
+    boolean smoothsExtents() {
+        return input == Input.SMALL_OBJECTS;
+    }
+
+    /**
+     * The longest step from key frame to key frame over which a track gets masks. Tiled inference loses an object in a neighbour's mask for a second
+     * or two, while it is still in view. Prompts say themselves where an object is hidden.
+     */
+    int longestFilled(MatchingConfig config) {
+        return switch (input) {
+            case PROMPTS -> 1;
+            case SMALL_OBJECTS -> 2 * config.maxGap();
+            case EVERY_FRAME, KEY_FRAMES, PROPAGATED, INDIVIDUALS, BLOBS -> config.maxGap();
+        };
+    }
+
     boolean needsEvidence() {
         return input == Input.BLOBS;
     }

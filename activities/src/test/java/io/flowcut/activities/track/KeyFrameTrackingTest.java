@@ -150,6 +150,33 @@ class KeyFrameTrackingTest {
     }
 
     @Test
+    void tiledInferenceFillsALongerGapThanADetector() {
+        IntFunction<List<FrameObject>> lost =
+                t -> t > 24 && t < 48 ? List.of() : List.of(person(Scene.box(t, 20), 0.7, RED));
+
+        assertThat(track(TrackingRules.SMALL_OBJECTS, 73, 1, lost))
+                .singleElement()
+                .satisfies(track -> assertThat(track.masks()).hasSize(73))
+                .satisfies(track -> assertFollows(track, t -> Scene.box(t, 20)));
+        assertThat(track(73, 1, lost).get(0).masks())
+                .extracting(TrackMask::frame)
+                .doesNotContain(36);
+    }
+
+    @Test
+    void aSmallMaskThatLosesItsLegsForOneKeyFrameIsStretchedBackAndALargeOneStays() {
+        IntFunction<List<FrameObject>> found = t -> List.of(
+                person(Scene.box(10 + t, 10, 4, t == 12 ? 12 : 16), 0.8, RED),
+                person(Scene.box(60 + t, 30, 12, t == 12 ? 30 : 40), 0.7, BLUE));
+
+        List<Track> tracks = track(TrackingRules.SMALL_OBJECTS, 25, 1, found);
+
+        assertThat(tracks)
+                .extracting(track -> track.masks().get(12).mask())
+                .containsExactlyInAnyOrder(Scene.box(22, 10, 4, 14), Scene.box(72, 30, 12, 30));
+    }
+
+    @Test
     void aSecondDetectionOfAnObjectIsLeftOutAndAnotherClassInsideItIsInFront() {
         Rle bag = Scene.box(14, 24, 5, 5);
 

@@ -58,6 +58,7 @@ final class ConfigCommand extends BaseCommand {
             "instances.without",
             "assembly.pairsOnly",
             "network.head",
+            "network.open",
             "network.queries",
             "network.published",
             "training.recipe");

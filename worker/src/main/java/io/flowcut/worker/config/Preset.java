@@ -131,10 +131,10 @@ public enum Preset {
                 settings.putIfAbsent("training.batch", 8);
             }
             if (FeaturesConfig.NO_DAVIS.equals(given.get("features.model"))) {
-                // Even the shipped backbone has seen DAVIS, whose frames calibrated its quantisation.
+                // The descriptors come from the default set, whose quantisation was calibrated on frames of DAVIS.
                 settings.put("network.look", false);
                 if (backbone.equals(NetworkConfig.DINOV2) && "".equals(given.getOrDefault("network.weights", ""))) {
-                    settings.put("network.weights", "facebook/dinov2-small");
+                    settings.put("network.open", true);
                 }
             }
             return settings;

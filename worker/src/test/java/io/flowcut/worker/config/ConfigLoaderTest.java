@@ -229,11 +229,12 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void withoutDavisTheDefaultModelGetsTheBackboneOfTheHubAndClustersAreRefused() {
+    void withoutDavisTheDefaultModelIsBuiltOnTheOpenSetAndClustersAreRefused() {
         String setting = "features.model=no-davis";
         FlowCutConfig config = loader(Map.of()).load(Optional.empty(), List.of(setting));
 
-        assertThat(config.training().network().weights()).isEqualTo("facebook/dinov2-small");
+        assertThat(config.training().network().weights()).isEmpty();
+        assertThat(config.training().network().open()).isTrue();
         assertThat(config.pipeline().method().choosesForEachShot()).isTrue();
         assertThatThrownBy(() -> loader(Map.of()).load(Optional.empty(), List.of(setting, "classes.clusters=3")))
                 .hasMessageContaining("need a network that learned from DAVIS");

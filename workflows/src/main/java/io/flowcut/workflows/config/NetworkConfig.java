@@ -79,7 +79,12 @@ public record NetworkConfig(
         @Setting(
                 "whether the model is VideoMask2Former exactly as it was published, without FlowCut's additions; the other settings then get the defaults of the preset r50")
         @Added
-        boolean published)
+        boolean published,
+
+        @Setting(
+                "whether the model is built on the shipped networks that learned from open footage, as features.model=no-davis asks; their backbone is shorter and faster. It has no effect beside network.weights")
+        @Added
+        boolean open)
         implements Strict {
     public static final String DINOV2 = "dinov2";
 
@@ -133,6 +138,45 @@ public record NetworkConfig(
                 head,
                 objectSize,
                 /* published= */ false);
+    }
+
+    public NetworkConfig(
+            String backbone,
+            String weights,
+            int height,
+            int width,
+            int channels,
+            int heads,
+            int queries,
+            int layers,
+            int feedForward,
+            boolean deformable,
+            int encoderLayers,
+            boolean motion,
+            boolean look,
+            boolean fineMasks,
+            String head,
+            int objectSize,
+            boolean published) {
+        this(
+                backbone,
+                weights,
+                height,
+                width,
+                channels,
+                heads,
+                queries,
+                layers,
+                feedForward,
+                deformable,
+                encoderLayers,
+                motion,
+                look,
+                fineMasks,
+                head,
+                objectSize,
+                published,
+                /* open= */ false);
     }
 
     /** Whether the head predicts a box for each mask, which lets it separate small neighbours and work at any size. */

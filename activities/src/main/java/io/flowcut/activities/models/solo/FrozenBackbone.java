@@ -24,10 +24,6 @@ public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
         Value export(Value images, int rows, int columns);
     }
 
-    public static FrozenBackbone shipped() {
-        return shipped(ShippedSet.DEFAULT);
-    }
-
     public static FrozenBackbone shipped(ShippedSet set) {
         ShippedModel model = set.objectness();
         Exporter exporter = (images, rows, columns) -> images.graph().include(model.read(), images);

@@ -44,9 +44,14 @@ public final class InstanceNetwork {
         head = runtime.network(backbone.set().instances());
     }
 
-    /** The ratio of height to width up to which it has learned from patches. The default set knows square ones alone. */
+    /** The ratio of height to width up to which it has learned from patches. The default set knows square ones alone, and loses with others. */
     public double tallestPatch() {
         return backbone.set() == ShippedSet.OPEN ? 2 : 1;
+    }
+
+    /** How many patches it takes in the time that the default set needs for one. The open set has 7 blocks in place of 10. */
+    public double speed() {
+        return backbone.set() == ShippedSet.OPEN ? 1.375 : 1;
     }
 
     /** The instances of an image that is divided into so many patches: disjoint masks of its size, each with its mean token as embedding. */

@@ -10,6 +10,7 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
@@ -37,12 +38,11 @@ public final class Solo implements Trainable {
     public Learner learner(TrainingConfig config, ClipSource clips, ModelRuntime runtime, Storage storage) {
         Optional<EarlierModel> earlier = earlier(config.network().weights(), runtime.cache(), storage.files());
         // A head fits only the backbone that it has learned on.
-        String weights = earlier.map(model -> model.description().network())
-                .orElse(config.network())
-                .weights();
-        FrozenBackbone backbone = weights.isEmpty()
-                ? FrozenBackbone.shipped()
-                : FrozenBackbone.of(folder(weights, runtime.cache()), runtime.engines());
+        NetworkConfig first =
+                earlier.map(model -> model.description().network()).orElse(config.network());
+        FrozenBackbone backbone = first.weights().isEmpty()
+                ? FrozenBackbone.shipped(ShippedSet.of(first))
+                : FrozenBackbone.of(folder(first.weights(), runtime.cache()), runtime.engines());
         return new SoloLearner(config, clips, backbone, earlier, runtime, storage.scratch());
     }
 

@@ -17,7 +17,7 @@ import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.models.store.ShippedModel;
+import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.Learner;
@@ -65,9 +65,7 @@ public final class SoloLearner implements Learner {
             ModelRuntime runtime,
             Scratch scratch) {
         // The description names the backbone, so that the next training needs only the model that this one writes.
-        network = earlier.map(model -> Settings.with(
-                        config.network(),
-                        Map.of("weights", model.description().network().weights())))
+        network = earlier.map(model -> onBackboneOf(model.description().network(), config.network()))
                 .orElse(config.network());
         this.earlier = earlier;
         loop = config.loop();
@@ -75,10 +73,14 @@ public final class SoloLearner implements Learner {
         recipe = startsTrained() && clips.isPseudoLabelled() ? usual.regularised() : usual;
         this.backbone = backbone;
         this.runtime = runtime;
-        inference = Settings.with(clips.inference(network), Map.of("weights", network.weights()));
+        inference = onBackboneOf(network, clips.inference(network));
         classes = clips.classes();
         samples = new EchoedSamples(clips, this::tokens, backbone.digest(), scratch, recipe.order());
         head = new SoloHead(network, backbone.width(), classes.size());
+    }
+
+    private static NetworkConfig onBackboneOf(NetworkConfig built, NetworkConfig other) {
+        return Settings.with(other, Map.of("weights", built.weights(), "open", built.open()));
     }
 
     private Network<Graph> loadBackbone() {
@@ -112,7 +114,8 @@ public final class SoloLearner implements Learner {
             Map<String, NDArray> arrays = head.arrays();
             arrays.keySet().removeIf(name -> name.startsWith(SoloHead.CLASSES));
             try (WorkFolder folder = new WorkFolder()) {
-                WeightsFile.load(ShippedModel.INSTANCES.extract(ModelDescription.WEIGHTS, folder.path()), arrays);
+                WeightsFile.load(
+                        ShippedSet.of(network).instances().extract(ModelDescription.WEIGHTS, folder.path()), arrays);
             }
         }
         return head;
@@ -127,8 +130,9 @@ public final class SoloLearner implements Learner {
         if (earlier.isPresent()) {
             return earlier.get().description().initialWeights();
         }
-        String ofBackbone = network.weights().isEmpty() ? ShippedModel.OBJECTNESS.provenance() : "";
-        return pretrained() ? ofBackbone + " " + ShippedModel.INSTANCES.provenance() : ofBackbone;
+        ShippedSet set = ShippedSet.of(network);
+        String ofBackbone = network.weights().isEmpty() ? set.objectness().provenance() : "";
+        return pretrained() ? ofBackbone + " " + set.instances().provenance() : ofBackbone;
     }
 
     private boolean startsTrained() {

@@ -59,7 +59,11 @@ public record Networks(
 
     /** The shipped networks that label a video with these settings. */
     public Shipped shipped(PipelineConfig config) {
-        return Objects.requireNonNull(sets.get(ShippedSet.of(config)));
+        return shipped(ShippedSet.of(config));
+    }
+
+    public Shipped shipped(ShippedSet set) {
+        return Objects.requireNonNull(sets.get(set));
     }
 
     /** The network that gives trained models their patch descriptors. */

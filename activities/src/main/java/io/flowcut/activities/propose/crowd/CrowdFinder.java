@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * scale, and what it finds says where it looks in the next key frame. {@link Resemblance} keeps what looks like the things that move.
  *
  * <p>In a crowd it follows all objects. Elsewhere motion outlines the large ones better, so it follows only small ones, and rests while there are none.
+ * Small objects move further for their size, so they get more key frames.
  */
 final class CrowdFinder {
     /** Frames for each one in which objects are counted. */
@@ -80,15 +81,21 @@ final class CrowdFinder {
      * The instances of each key frame, with their final scores; to be called once.
      *
      * @param besideCrowd says whether the part before or after this one shows a crowd. Two people in front may hide the same crowd here
+     * @param forUpright takes over where the objects of a crowd are upright
      */
-    Map<Integer, List<FrameObject>> process(BooleanSupplier besideCrowd) {
+    Map<Integer, List<FrameObject>> process(BooleanSupplier besideCrowd, TiledInference forUpright) {
         // Counting also gives the first examples of the scene's objects.
         CrowdCount count = count();
         if (config.alwaysTiled() || count.isCrowd() || (count.isAlwaysSeveral() && besideCrowd.getAsBoolean())) {
-            followCrowd();
-        } else {
-            followSmall(searchForSmall());
+            // The features of two backbones cannot be compared, so another network gets a finder with examples of its
+            // own.
+            boolean changesNetwork = count.isUpright() && !forUpright.equals(network);
+            return (changesNetwork ? new CrowdFinder(candidates, forUpright, config) : this).followCrowd();
         }
+        return followSmall(searchForSmall());
+    }
+
+    private Map<Integer, List<FrameObject>> withFinalScores() {
         found.replaceAll((frame, instances) -> ratedFrom(TiledInference.WEAKEST, instances).stream()
                 .map(resemblance::rate)
                 .toList());
@@ -118,7 +125,8 @@ final class CrowdFinder {
         long unlike = instances.stream()
                 .filter(one -> one.score() >= FOLLOWED && !alike.contains(one))
                 .count();
-        return new CrowdCount.Frame(alike.size(), (int) unlike);
+        long upright = alike.stream().filter(Targets::isUpright).count();
+        return new CrowdCount.Frame(alike.size(), (int) upright, (int) unlike);
     }
 
     /** The small moving objects that motion sees poorly, in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */
@@ -140,19 +148,21 @@ final class CrowdFinder {
                 seen, frame -> seen.subMap(frame - near, frame + near + 1).size() > 1));
     }
 
-    private void followCrowd() {
+    private Map<Integer, List<FrameObject>> followCrowd() {
         for (int frame : keyFrames(crowdStep)) {
             FrameCandidates here = candidates.at(frame, crowdStep);
             Targets targets =
                     targets(expectedIn(frame)).add(here.separateMovers(), 1).add(here.coarse(), NEW_IN_CROWD);
             int usual = patches(crowdStep, 1);
-            Budget budget =
-                    targets.areMostlySmall() ? new Budget(patches(crowdStep, FOR_SMALL), 0) : new Budget(usual, usual);
+            // Only small objects gain by the patches that a faster network can afford.
+            int forSmall = patches(crowdStep, FOR_SMALL * network.network().speed());
+            Budget budget = targets.areMostlySmall() ? new Budget(forSmall, 0) : new Budget(usual, usual);
             keep(frame, here, look(here, targets, budget), any -> true);
         }
+        return withFinalScores();
     }
 
-    private void followSmall(NavigableMap<Integer, List<FrameObject>> seen) {
+    private Map<Integer, List<FrameObject>> followSmall(NavigableMap<Integer, List<FrameObject>> seen) {
         for (int frame : keyFrames(smallStep)) {
             if (followed.isEmpty()
                     && missed.isEmpty()
@@ -180,6 +190,7 @@ final class CrowdFinder {
                     look(here, targets, new Budget(patches(smallStep, FOR_SMALL), 0)),
                     goesOn.or(here::isSmallAndSeparate));
         }
+        return withFinalScores();
     }
 
     private List<FrameObject> expectedIn(int frame) {

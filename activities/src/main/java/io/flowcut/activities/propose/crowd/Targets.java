@@ -68,11 +68,17 @@ final class Targets {
         if (expected.isEmpty()) {
             return 1;
         }
-        double aspect = Median.of(expected.stream()
-                .map(one -> one.mask().box())
-                .mapToDouble(box -> (double) box.height() / box.width())
-                .toArray());
+        double aspect = Median.of(expected.stream().mapToDouble(Targets::aspect).toArray());
         return 1 + (tallest - 1) * Ramp.of(aspect, UPRIGHT_FROM, UPRIGHT);
+    }
+
+    static boolean isUpright(FrameObject object) {
+        return aspect(object) > UPRIGHT_FROM;
+    }
+
+    private static double aspect(FrameObject object) {
+        Box box = object.mask().box();
+        return (double) box.height() / box.width();
     }
 
     boolean areMostlySmall() {

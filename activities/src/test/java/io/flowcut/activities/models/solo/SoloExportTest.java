@@ -20,6 +20,7 @@ import io.flowcut.activities.models.runtime.CudaKernels;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
+import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.io.IOException;
@@ -88,7 +89,7 @@ class SoloExportTest {
     void forAGpuATrainedModelHasAKernelForEachNodeAndGivesTheSameInBatches(String kind) throws IOException {
         NetworkConfig config =
                 new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind, 0);
-        FrozenBackbone backbone = FrozenBackbone.shipped();
+        FrozenBackbone backbone = FrozenBackbone.shipped(ShippedSet.DEFAULT);
         SoloHead head = new SoloHead(config, backbone.width(), 1);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             head.start(manager, 5);

@@ -16,6 +16,7 @@ import io.flowcut.activities.models.solo.FrozenBackbone;
 import io.flowcut.activities.models.solo.Solo;
 import io.flowcut.activities.models.solo.SoloLearner;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -86,7 +87,7 @@ class SoloTrainingTest {
                         new SoloLearner(
                                 config,
                                 clips,
-                                FrozenBackbone.shipped(),
+                                FrozenBackbone.shipped(ShippedSet.DEFAULT),
                                 Optional.empty(),
                                 runtime,
                                 new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
