@@ -39,7 +39,7 @@
 
   <properties>
     <!-- FlowCut's version. -->
-    <revision>0.7.0</revision>
+    <revision>0.8.0</revision>
     <maven.compiler.release>17</maven.compiler.release>
     <tests.groups/>
     <tests.forks>2</tests.forks>
