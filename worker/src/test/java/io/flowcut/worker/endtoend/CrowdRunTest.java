@@ -29,6 +29,9 @@ class CrowdRunTest {
     private static final int HEIGHT = 224;
     private static final int FRAMES = 11;
     private static final int SHRUNK = 3;
+    private static final Walker HIKER = new Walker("hike/00030", new Box(450, 136, 145, 286));
+    /** The network for upright crowds never saw DAVIS. In a tight row of hikers, it takes some rucksacks for further people. */
+    private static final Walker WITHOUT_LUGGAGE = new Walker("lucia/00010", new Box(243, 100, 157, 340));
 
     @TempDir
     Path folder;
@@ -37,11 +40,15 @@ class CrowdRunTest {
         return Pictures.read(Golden.shared().resolve("data/davis/" + kind + "/480p/" + file));
     }
 
-    /** Films hikers who overlap and keep in step, with a camera that pans. Returns their masks in the last frame. */
-    private List<Rle> film(int people) throws IOException {
+    /** A person of DAVIS, in the frame that has this name. */
+    private record Walker(String frame, Box box) {}
+
+    /** Films copies of a walker who overlap and keep in step, with a camera that pans. Returns their masks in the last frame. */
+    private List<Rle> film(Walker walker, int people) throws IOException {
         RgbImage ground = davis("JPEGImages", "hike/00030.jpg");
-        RgbImage outline = davis("Annotations", "hike/00030.png");
-        Box hiker = new Box(450, 136, 145, 286);
+        RgbImage photo = davis("JPEGImages", walker.frame() + ".jpg");
+        RgbImage outline = davis("Annotations", walker.frame() + ".png");
+        Box box = walker.box();
         Path clip = Files.createDirectories(folder.resolve("crowd"));
         int[] owners = new int[WIDTH * HEIGHT];
         for (int frame = 0; frame < FRAMES; frame++) {
@@ -50,12 +57,12 @@ class CrowdRunTest {
             for (int person = 0; person < people; person++) {
                 int left = 50 + 3 * frame + 36 * (person % 6) + 18 * (person / 6);
                 int top = 30 + 64 * (person / 6);
-                for (int y = 0; y < hiker.height(); y += SHRUNK) {
-                    for (int x = 0; x < hiker.width(); x += SHRUNK) {
-                        int from = 3 * ((hiker.top() + y) * ground.width() + hiker.left() + x);
+                for (int y = 0; y < box.height(); y += SHRUNK) {
+                    for (int x = 0; x < box.width(); x += SHRUNK) {
+                        int from = 3 * ((box.top() + y) * photo.width() + box.left() + x);
                         int to = (top + y / SHRUNK) * WIDTH + left + x / SHRUNK;
                         if (outline.pixels()[from] != 0) {
-                            System.arraycopy(ground.pixels(), from, rgb, 3 * to, 3);
+                            System.arraycopy(photo.pixels(), from, rgb, 3 * to, 3);
                             owners[to] = person + 1;
                         }
                     }
@@ -84,7 +91,7 @@ class CrowdRunTest {
 
     @Test
     void aCrowdThatMotionTakesForOneObjectIsDivided() throws IOException {
-        List<Rle> people = film(12);
+        List<Rle> people = film(WITHOUT_LUGGAGE, 12);
         // The instance embeddings alone would tell the two rows apart.
         String byMotion = "instances.without=appearance";
 
@@ -97,7 +104,7 @@ class CrowdRunTest {
 
     @Test
     void forcedTiledInferenceDividesAGroupThatIsTooSmallForACrowd() throws IOException {
-        List<Rle> people = film(3);
+        List<Rle> people = film(HIKER, 3);
         String byMotion = "instances.without=appearance";
 
         assertThat(label(byMotion)).hasSize(1);
@@ -107,7 +114,7 @@ class CrowdRunTest {
 
     @Test
     void forcedTiledInferenceLeavesASingleObjectAsItIs() throws IOException {
-        film(1);
+        film(HIKER, 1);
 
         assertThat(label("instances.alwaysTiled=true"))
                 .isNotEmpty()
@@ -118,7 +125,7 @@ class CrowdRunTest {
     void aPersonOfThirtyPixelsIsFoundInFullHdBeforeACameraThatPans() throws IOException {
         NativeLibraries.load();
         RgbImage photo = davis("JPEGImages", "hike/00030.jpg");
-        Box hiker = new Box(450, 136, 145, 286);
+        Box hiker = HIKER.box();
         RgbImage person = photo.cut(hiker).resized(15, 30);
         RgbImage outline = davis("Annotations", "hike/00030.png").cut(hiker).resized(15, 30);
         RgbImage ground = photo.cut(new Box(0, 200, 420, 227)).resized(2000, 1080);
