@@ -14,7 +14,8 @@ OVERSAMPLING = 2
 FOCAL_LENGTH = 340
 # All other lengths are in metres, and speeds in metres a frame.
 CAMERA_HEIGHT, CAMERA_SPEED = 1.6, 0.2
-HALF_STREET, END_OF_STREET = 9, 70
+HALF_STREET, END_OF_STREET, WALL_HEIGHT = 9, 150, 5
+SKY = (230, 205, 175)
 LORRY_WIDTH, LORRY_HEIGHT, LORRY_LENGTH = 2.5, 3, 7
 
 Pixels = NDArray[np.uint8]
@@ -30,7 +31,7 @@ class Lorry(NamedTuple):
 
 
 LORRIES = {
-    "oncoming": Lorry(left=-3.4, distance=20, speed=-0.3),
+    "oncoming": Lorry(left=-3.4, distance=26, speed=-0.35),
     "leaving": Lorry(left=0.8, distance=8, speed=0.4),
 }
 
@@ -41,6 +42,10 @@ def drive(lorry: Lorry, texture: Texture) -> Iterator[tuple[Pixels, Pixels]]:
     end, side = (
         texture(round(40 * metres), 40 * LORRY_HEIGHT, (175, 185, 190)) for metres in (LORRY_WIDTH, LORRY_LENGTH)
     )
+    if lorry.speed < 0:
+        # A windscreen and two wheels, without which the default would find only patches of an approaching lorry.
+        end[14:54, 8:-8] //= 3
+        end[-16:, :18] = end[-16:, -18:] = 25
     rows, columns = np.mgrid[: OVERSAMPLING * HEIGHT, : OVERSAMPLING * WIDTH]
     # How far the ray of each pixel goes to the right and down in a metre. Neither is ever 0.
     right = ((columns + 0.5) / OVERSAMPLING - WIDTH / 2) / FOCAL_LENGTH
@@ -55,6 +60,7 @@ def drive(lorry: Lorry, texture: Texture) -> Iterator[tuple[Pixels, Pixels]]:
             sample(road, 20 * (right * depth + HALF_STREET), 20 * (depth + driven)),
             sample(wall, 20 * (depth + driven - abs(right * depth)), 20 * (CAMERA_HEIGHT - down * depth)),
         )
+        image[CAMERA_HEIGHT - down * depth > WALL_HEIGHT] = SKY
         ahead = lorry.distance + lorry.speed * frame - driven
         to_side = (lorry.left if lorry.left > 0 else lorry.left + LORRY_WIDTH) / right
         mask = np.zeros(depth.shape, bool)

@@ -53,14 +53,21 @@ def record(measured: Scores, file: Path = RECORDED, page: Path = PAGE) -> None:
         writer.writerow([*Row._fields, *COLUMNS])
         for row in sorted(scores, key=lambda row: (row.method != DEFAULT, row.method, list(SETS).index(row.set))):
             writer.writerow([*row, *cells(scores[row], COLUMNS)])
-    page.write_text(re.sub(r"(?m)^\| method \| set \| metric .*\n(\|.*\n)*", table(read(file)), page.read_text()))
+    page.write_text(re.sub(r"(?m)^\| set \| metric .*\n(\|.*\n)*", table(read(file)), page.read_text()))
 
 
 def table(scores: Scores) -> str:
-    """The scores of whole sets, in Markdown."""
-    columns = tuple(copy for copy in COLUMNS if any(copy in values for values in scores.values()))
-    head = ["method", "set", "metric", *columns]
-    rows = [[*row[:3], *cells(values, columns)] for row, values in scores.items() if row.clip == ALL]
+    """The scores of whole sets in Markdown, with a column for each method and for each copy of the default's clips."""
+    whole = {row: values for row, values in scores.items() if row.clip == ALL}
+    methods = dict.fromkeys(row.method for row in whole)
+    copies = [copy for copy in COPIES if any(copy in whole[row] for row in whole if row.method == DEFAULT)]
+    head = ["set", "metric", DEFAULT, *copies, *(method for method in methods if method != DEFAULT)]
+    rows = []
+    for clips, metric in dict.fromkeys((row.set, row.metric) for row in whole):
+        rows.append([clips, metric])
+        for method in methods:
+            columns = (ORIGINAL, *copies) if method == DEFAULT else (ORIGINAL,)
+            rows[-1] += cells(whole.get(Row(method, clips, metric), {}), columns)
     return "".join(f"| {' | '.join(row)} |\n" for row in (head, ["---"] * len(head), *rows))
 
 
