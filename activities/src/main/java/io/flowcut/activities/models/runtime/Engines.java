@@ -98,6 +98,11 @@ public final class Engines {
     public List<long[]> tokenize(byte[] definition, List<String> texts, int length) {
         Map<String, String> options =
                 Map.of("padding", "max_length", "truncation", "true", "maxLength", Integer.toString(length));
+        try {
+            TokenizerLibrary.prepare();
+        } catch (IOException e) {
+            throw NativeLibraries.failure("the tokenizer", e);
+        }
         try (HuggingFaceTokenizer tokenizer =
                 HuggingFaceTokenizer.newInstance(new ByteArrayInputStream(definition), options)) {
             return texts.stream().map(text -> tokenizer.encode(text).getIds()).toList();
