@@ -15,14 +15,25 @@ public final class CameraClips {
 
     /** Writes a clip in which a dark square goes round on a bright ground, from some angle on. */
     public static Path write(Path file, int start, int frames) throws Exception {
+        return write(file, start, frames, 220);
+    }
+
+    /**
+     * Writes such a clip on a ground of some brightness. Clips on one ground share frames, and so count as parts of one recording.
+     *
+     * @param ground from 0 to 255
+     */
+    public static Path write(Path file, int start, int frames, int ground) throws Exception {
         Files.createDirectories(file.getParent());
-        TestVideo.mpeg4("mp4", 96, 64).showing(t -> frame(start + t / 8.0)).write(file, frames);
+        TestVideo.mpeg4("mp4", 96, 64)
+                .showing(t -> frame(start + t / 8.0, ground))
+                .write(file, frames);
         return file;
     }
 
-    private static RgbImage frame(double angle) {
+    private static RgbImage frame(double angle, int ground) {
         byte[] pixels = new byte[3 * 96 * 64];
-        Arrays.fill(pixels, (byte) 220);
+        Arrays.fill(pixels, (byte) ground);
         Rle.full(10, 10)
                 .placed((int) (43 + 34 * Math.cos(angle)), (int) (27 + 20 * Math.sin(angle)), 96, 64)
                 .forEachPixel(i -> Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) 40));
