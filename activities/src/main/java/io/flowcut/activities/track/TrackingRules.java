@@ -128,7 +128,7 @@ public record TrackingRules(
         return input == Input.SMALL_OBJECTS;
     }
 
-    /** The masks that SAM makes of a detector's boxes are steady already. */
+    /** A detector's tracks gain nothing by it in the street scenes, and their masks lose a little. */
     boolean smoothsExtents() {
         return input == Input.SMALL_OBJECTS;
     }

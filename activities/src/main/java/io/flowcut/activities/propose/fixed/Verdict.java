@@ -32,7 +32,7 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     /** The factor by which a close verdict may miss these limits. */
     private static final double CLOSE = 1.75;
 
-    /** The share of its limit above which the unsteadiness passes only narrowly, and the mixture from which objects are many-coloured. */
+    /** The share of its limit above which a measure passes only narrowly, and the mixture from which objects are many-coloured. */
     private static final double NARROW = 0.8;
 
     private static final double MANY_COLOURED = 0.1;
@@ -93,16 +93,21 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     }
 
     boolean suits() {
-        return isSteady() && (mixture < MOST_MIXTURE || unsteadiness < MOST_UNSTEADINESS || hasSteadyNumber());
+        boolean steadyNumber = turnover < MOST_TURNOVER && unsteadiness < 2 * MOST_UNSTEADINESS;
+        return isSteady() && (mixture < MOST_MIXTURE || unsteadiness < MOST_UNSTEADINESS || steadyNumber);
     }
 
-    /** Whether it needs no confirmation. Many-coloured objects fall into pieces, whose areas may be nearly steady if there are many of them. */
+    /**
+     * Whether it needs no confirmation. Many-coloured objects fall into pieces, whose areas or number may be nearly steady if there are many of them.
+     * Where both are clearly steady, the clutter has not become blobs, and does no harm. That is so for the noise of a dim scene.
+     */
     boolean suitsByItself() {
-        return suits() && (mixture < MANY_COLOURED || unsteadiness < NARROW * MOST_UNSTEADINESS || hasSteadyNumber());
-    }
-
-    private boolean hasSteadyNumber() {
-        return turnover < MOST_TURNOVER && unsteadiness < 2 * MOST_UNSTEADINESS;
+        boolean steadyAreas = unsteadiness < NARROW * MOST_UNSTEADINESS;
+        boolean steadyNumber = turnover < NARROW * MOST_TURNOVER;
+        if (suits()) {
+            return mixture < MANY_COLOURED || steadyAreas || steadyNumber;
+        }
+        return explained > LEAST_EXPLAINED && steadyAreas && steadyNumber;
     }
 
     /** Whether each object differs from a quiet background in one direction of colour. */

@@ -15,6 +15,19 @@ class VerdictTest {
 
         assertThat(players.suits()).isTrue();
         assertThat(players.suitsByItself()).isFalse();
+        assertThat(of(0.31, 0.16, 0.049).suitsByItself()).isFalse();
+    }
+
+    @Test
+    void someClutterIsForgivenWhereBothTheAreasAndTheNumberOfTheObjectsAreSteady() {
+        Verdict robotsInNoise = new Verdict(7, 0.97, 0.26, 0.2, 0.08, 0);
+
+        assertThat(robotsInNoise.suits()).isFalse();
+        assertThat(robotsInNoise.isClose()).isTrue();
+        assertThat(robotsInNoise.suitsByItself()).isTrue();
+        assertThat(new Verdict(7, 0.97, 0.26, 0.2, 0.08, 0.1).suitsByItself()).isFalse();
+        assertThat(new Verdict(7, 0.97, 0.26, 0.2, 0.25, 0).suitsByItself()).isFalse();
+        assertThat(new Verdict(7, 0.5, 0.26, 0.2, 0.08, 0).suitsByItself()).isFalse();
     }
 
     @Test
